@@ -14,8 +14,12 @@ internal delegate ValueTask<WriteReport> PointWriter(PipeReader lines, LineProto
 /// <summary>Passes the typed points of an import to the line protocol writer.</summary>
 internal static class PointBuffer
 {
-    public static DivertedLines For(PointWriter writer, ImportRequest request, RuleChoice rules, int maxErrors) => new(
-        (lines, database, stop) => writer(lines, RequestFor(request, rules, database), stop), maxErrors, request.ReserveMemory);
+    public static DivertedLines For(PointWriter writer, ImportRequest request, RuleChoice rules, int maxErrors)
+    {
+        var equal = new EqualRows(request.ReserveMemory);
+        return new DivertedLines(
+            (lines, database, stop) => writer(lines, RequestFor(request, rules, database) with { EqualRows = equal }, stop), maxErrors, request.ReserveMemory);
+    }
 
     /// <summary>Returns the request for the points of an import, in its own database unless another is given.</summary>
     public static LineProtocolRequest RequestFor(ImportRequest request, RuleChoice rules, ResolvedDatabase? database = null) => new()

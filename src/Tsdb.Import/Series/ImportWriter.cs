@@ -211,7 +211,7 @@ internal sealed class ImportWriter
             for (int at = 0; at < segment.Length; at += step)
             {
                 session.Feed(segment.Span.Slice(at, Math.Min(step, segment.Length - at)));
-                if (request is { KeepsDuplicates: false, Points: { IsFull: true } points }) // identical rows are counted within one write
+                if (request.Points is { IsFull: true } points)
                 {
                     await points.FlushAsync(cancellationToken).ConfigureAwait(false);
                 }

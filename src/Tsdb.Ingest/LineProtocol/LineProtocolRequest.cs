@@ -57,6 +57,9 @@ public sealed record LineProtocolRequest
     /// <summary><see cref="Duplicates"/>, and the interface that the lines come from.</summary>
     internal RuleChoice Rules { get; init; }
 
+    /// <summary>Counts the identical rows of a body that is written in parts; null if this is the whole.</summary>
+    internal EqualRows? EqualRows { get; init; }
+
     /// <summary>A random number that every attempt to send this body has, so that its events are stored once; null if it is not repeated.</summary>
     internal ulong? BatchId { get; init; }
 

@@ -33,7 +33,7 @@ internal sealed class RuledLines
 
     public void Begin(LineProtocolRequest request)
     {
-        (_request, _choice) = (request, request.IsDerived ? RuleChoice.Overwrite : request.Rules);
+        (_request, _equal, _choice) = (request, request.EqualRows, request.IsDerived ? RuleChoice.Overwrite : request.Rules);
         Rows.Clear();
     }
 

@@ -43,6 +43,23 @@ public sealed class DuplicateImportTests
     }
 
     [Test]
+    public async Task ReadAsync_LargeAnnotatedFileInATableThatKeeps_StoresIdenticalRows()
+    {
+        using var directory = new TemporaryDirectory();
+        await using (TimeSeriesDatabase database = await TimeSeriesDatabase.OpenAsync(directory.Path))
+        {
+            await new ImportedTable(database.Open, database: null, policy: null, "m").SaveRuleAsync(TsdbDuplicates.Keep, CancellationToken.None);
+        }
+
+        string others = string.Concat(Enumerable.Range(0, 5000).Select(time => $"{new string('x', 250)},1,{time}\n")); // more than the writer buffers
+        byte[] file = Bytes($"m|measurement,value|double,at|dateTime\nm,1,5\n{others}m,1,5\n{Padding}m,1,5\n");
+        await SendAsync(directory.Path, new MemoryStream(file), [], LineProtocolPrecision.Nanoseconds);
+        await SendAsync(directory.Path, new MemoryStream(file), [], LineProtocolPrecision.Nanoseconds);
+
+        Assert.That(await StoredAsync(directory.Path), Is.EqualTo("5=1 6=1 7=1"));
+    }
+
+    [Test]
     public async Task ReadAsync_DumpWithALinePerFieldAndPolicy_HasNoDuplicates([Values("", "keep")] string duplicates)
     {
         byte[] dump = Bytes("m value=1 5\nm other=1 5\n# CONTEXT-RETENTION-POLICY:year\nm other=2 5\n");

@@ -35,14 +35,14 @@ internal sealed record ChunkOrigin(string File, long LinesBefore, LineProtocolPr
     public bool IsNumbered { get; init; }
 
     /// <summary>True if the server counts its identical samples, so that it must not be divided.</summary>
-    public bool IsWhole => Format is not null && RuleChoice.ParseRule(Parameters.GetValueOrDefault(ImportParameters.Duplicates)) == TsdbDuplicates.Keep;
+    public bool IsWhole { get; init; }
 
     /// <exception cref="InvalidDataException">A file that <see cref="IsWhole"/> is too large for one request.</exception>
     public static void CheckWholeSize(int bytes)
     {
         if (bytes >= 1 << 30)
         {
-            throw new InvalidDataException("with duplicates=keep, a file of metrics is sent as one request of less than 1 GiB; split it by time or by series");
+            throw new InvalidDataException("under the rule keep, this format is sent as one request of less than 1 GiB; split the file by time or by series");
         }
     }
 

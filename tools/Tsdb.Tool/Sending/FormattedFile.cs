@@ -22,7 +22,6 @@ internal sealed class FormattedFile
     private readonly Dictionary<string, string> _parameters;
     private readonly CsvHeaders? _headers;
     private readonly ArrayBufferWriter<byte> _text = new();
-    private readonly bool _isWhole; // see ChunkOrigin.IsWhole
     private byte[] _context = []; // what the next chunk begins with
     private long _linesBefore;
 
@@ -37,8 +36,9 @@ internal sealed class FormattedFile
         (_name, _format, _parameters) = (name, format, new Dictionary<string, string>(specified));
         _parameters.Remove(ImportParameters.TextEncoding); // the chunks are UTF-8
         ImportRequest request = ImportParameters.Read(format, _parameters.GetValueOrDefault);
-        _isWhole = request.KeepsDuplicates;
+        IsWhole = request.KeepsDuplicates;
         _headers = format == ImportFormat.Csv ? CsvHeaders.DetectAnnotated(sample, request.Csv.Delimiter) : null;
+        FollowsTables = _headers is not null && request.Duplicates is null && !IsQueryResult(sample, request.Csv.Delimiter);
         CsvLayout? table = format == ImportFormat.Csv && _headers is null ? CsvLayoutDetector.Detect(sample, request) : null;
         _headers ??= table is null ? null : new CsvHeaders(table, CsvColumns.Parse(request.Columns).KeyName);
         DetectedUnit = request.Precision is not null ? null : format == ImportFormat.Csv ? table?.DetectedUnit : FileFormat.DetectUnit(sample, format);
@@ -53,6 +53,12 @@ internal sealed class FormattedFile
 
     /// <summary>The unit that the first timestamp shows; null if it shows none, or the unit was stated.</summary>
     public LineProtocolPrecision? DetectedUnit { get; }
+
+    /// <summary>True if it may have identical rows, and their table's rule decides about them.</summary>
+    public bool FollowsTables { get; }
+
+    /// <inheritdoc cref="ChunkOrigin.IsWhole"/>
+    public bool IsWhole { get; set; }
 
     private static ReadOnlySpan<byte> EofMarker => "# EOF\n"u8;
 
@@ -70,7 +76,7 @@ internal sealed class FormattedFile
         {
             count += await text.ReadAtLeastAsync(bytes.AsMemory(count), bytes.Length - count, throwOnEndOfStream: false, cancellationToken);
             isAtEnd = count < bytes.Length;
-            int end = isAtEnd ? count : _isWhole ? 0 : FindEnd(bytes.AsSpan(0, count));
+            int end = isAtEnd ? count : IsWhole ? 0 : FindEnd(bytes.AsSpan(0, count));
             if (end > 0)
             {
                 yield return CreateChunk(bytes.AsSpan(0, end), isAtEnd);
@@ -79,8 +85,8 @@ internal sealed class FormattedFile
             }
             else if (!isAtEnd)
             {
-                ChunkOrigin.CheckWholeSize(_isWhole ? bytes.Length : 0);
-                if (bytes.Length > ImportSession.MaxLineBytes && !_isWhole)
+                ChunkOrigin.CheckWholeSize(IsWhole ? bytes.Length : 0);
+                if (bytes.Length > ImportSession.MaxLineBytes && !IsWhole)
                 {
                     throw new InvalidDataException($"the next line is longer than {ImportSession.MaxLineBytes >> 20} MiB, or has an unclosed quote");
                 }
@@ -121,6 +127,7 @@ internal sealed class FormattedFile
         {
             Format = _format,
             Parameters = _parameters,
+            IsWhole = IsWhole,
         };
         if (_headers is not null)
         {
@@ -133,6 +140,14 @@ internal sealed class FormattedFile
 
         _linesBefore += lines;
         return chunk;
+    }
+
+    // The rows of a database have no equal keys.
+    private static bool IsQueryResult(TextSample sample, char? delimiter)
+    {
+        CsvHeaders headers = CsvHeaders.DetectAnnotated(sample, delimiter)!;
+        LastHeaders(headers, sample.Lines, headers.SkippedLines);
+        return headers.IsQueryResult;
     }
 
     private static byte[] LastHeaders(CsvHeaders headers, ReadOnlySpan<byte> text, int skippedLines)

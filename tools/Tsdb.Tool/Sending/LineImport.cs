@@ -166,6 +166,11 @@ internal sealed class LineImport(ILineTarget target, LineProtocolPrecision? spec
             Duplicates = Duplicates,
         };
         FormattedFile? formatted = OpenFormatted(name, plain.Sample, message => Note(name, message));
+        if (formatted is { FollowsTables: true })
+        {
+            formatted.IsWhole = await Tables.HasRulesAsync(lines.StatedDatabase, stop);
+        }
+
         var numbered = new NumberedLines();
         await foreach (TextChunk chunk in formatted?.ReadAsync(text, stop) ?? lines.ReadAsync(text, linesPerRequest, stop))
         {

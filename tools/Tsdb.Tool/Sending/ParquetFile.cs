@@ -103,7 +103,12 @@ internal sealed class ParquetFile
             note($"The path gives the labels {string.Join(", ", roles.PathLabels.Select(label => $"{label.Key}={label.Value}"))}.");
         }
 
-        var origin = new ChunkOrigin(_name, 0, LineProtocolPrecision.Nanoseconds, null) { Format = ImportFormat.JsonLines, Parameters = _destination };
+        var origin = new ChunkOrigin(_name, 0, LineProtocolPrecision.Nanoseconds, null)
+        {
+            Format = ImportFormat.JsonLines,
+            Parameters = _destination,
+            IsWhole = ImportParameters.Read(ImportFormat.JsonLines, _destination.GetValueOrDefault).KeepsDuplicates,
+        };
         (var text, List<long> firstRows, long samples, long rowsBefore) = (new ArrayBufferWriter<byte>(), [], 0, 0);
         foreach (ColumnReader group in _groups)
         {
