@@ -19,7 +19,16 @@ internal static class RecordBatches
         string name = ApiArguments.Database(options.Database);
         OpenDatabase open = database.Open;
         var batcher = new RecordBatcher<T>(options, name, database.State.Clock, open.RecordNames, BatchBytes, StoreAsync) { SendsRows = true };
-        await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
+        try
+        {
+            await batcher.WriteAsync(records, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception error) when (error is ArgumentException or TsdbRecordException)
+        {
+            await database.SyncAsync(cancellationToken).ConfigureAwait(false); // the error tells the caller which records are written
+            throw;
+        }
+
         await database.SyncAsync(cancellationToken).ConfigureAwait(false);
 
         async Task StoreAsync(RecordBatch batch, CancellationToken stop)

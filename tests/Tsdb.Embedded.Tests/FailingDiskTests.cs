@@ -81,6 +81,22 @@ public sealed class FailingDiskTests
         Assert.That(result.Series, Has.Count.EqualTo(1), "the first field still owns the metric name");
     }
 
+    [Test]
+    public async Task WriteRecordsAsync_RejectsARecord_HasMadeThoseBeforeItDurable([Values] bool isDuplicate)
+    {
+        var disk = new InMemoryFileSystem();
+        await using TimeSeriesDatabase db = await OpenAsync(disk, new FakeTimeProvider(Start));
+        await RegisterFieldAsync(db);
+        Reading[] records = [new(Start, 1), isDuplicate ? new(Start, 2) : null!];
+
+        await Assert.ThatAsync(
+            () => db.WriteRecordsAsync(records, new() { Measurement = "disk" }),
+            isDuplicate ? Throws.InstanceOf<TsdbRecordException>() : Throws.InstanceOf<ArgumentException>());
+
+        await using TimeSeriesDatabase again = await OpenAsync(disk.Crash());
+        Assert.That(await again.QueryRecordsAsync<Reading>("SELECT * FROM disk WHERE value > 0").ToListAsync(), Is.EqualTo(records[..1]));
+    }
+
     // So that later writes reach only the WAL. The sample is outside the counted range.
     private static Task RegisterFieldAsync(TimeSeriesDatabase db) => WriteAsync(db, -86_400);
 
@@ -139,4 +155,6 @@ public sealed class FailingDiskTests
 
         return 0;
     }
+
+    private sealed record Reading(DateTimeOffset Time, double Value);
 }
