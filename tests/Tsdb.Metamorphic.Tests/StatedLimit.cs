@@ -16,7 +16,7 @@ internal sealed record StatedLimit(string Page, string Sentence, Func<StatedLimi
         new("using/export.md", "Only line protocol keeps the exact large integers of a field that has several types",
             own => own.IsImported("JSON") && own.IsOfMixedTypes),
         new("using/influxql.md", "If it had two of these in one hour, that whole hour counts as having both.",
-            own => own.IsImported("") && own.IsOfMixedTypes),
+            own => (own.IsImported("") || own.Is(Layout.ShardGroups)) && own.IsOfMixedTypes),
         new("operating/forwarding.md", "If a field has several numeric types within one hour, the target may read them as floats.",
             own => own.Is(Layout.Forwarded) && own.IsOfMixedTypes),
         new("operating/sites.md", "Sites that write the same table share the types and roles of its columns.",

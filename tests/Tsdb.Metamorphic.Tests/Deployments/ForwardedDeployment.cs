@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Embedded.Forwarding;
 using Tsdb.Metamorphic.Tests.Calls;
 using Tsdb.Testing.Files;
 using Tsdb.Testing.Forwarding;
@@ -47,8 +48,7 @@ internal sealed class ForwardedDeployment : Deployment
 
     public override async Task<Caller> ReaderAsync()
     {
-        using var timeout = new CancellationTokenSource(Eventually.MaxWait);
-        await _site.Database.WaitForwardedAsync(timeout.Token);
+        await WaitForwardedAsync();
         return _center.Caller;
     }
 
@@ -57,9 +57,14 @@ internal sealed class ForwardedDeployment : Deployment
     {
         if (_earlier is (string snapshot, var lastWrite))
         {
-            await ReaderAsync();
-            await RestoreAsync(_center, snapshot);
+            // Under the rules keep and reject, a repeated write may store nothing. The site would then notice only after a minute.
+            long sent = (await WaitForwardedAsync()).SentValues;
             await lastWrite(_site.Caller);
+            if ((await WaitForwardedAsync()).SentValues > sent)
+            {
+                await RestoreAsync(_center, snapshot);
+                await lastWrite(_site.Caller);
+            }
         }
     }
 
@@ -74,5 +79,11 @@ internal sealed class ForwardedDeployment : Deployment
     {
         await _site.StopAsync(); // or it would wait for the center
         await base.DisposeAsync();
+    }
+
+    private async Task<ForwardingStatus> WaitForwardedAsync()
+    {
+        using var timeout = new CancellationTokenSource(Eventually.MaxWait);
+        return await _site.Database.WaitForwardedAsync(timeout.Token);
     }
 }

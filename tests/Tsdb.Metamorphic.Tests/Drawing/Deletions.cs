@@ -15,7 +15,9 @@ internal static class Deletions
     {
         (long fromNs, long toNs) = draw.Range();
         string time = draw.Pick($"time >= {fromNs} AND time <= {toNs}", $"time < {toNs}", $"time >= {fromNs}");
-        string tag = draw.Pick($"id = '{draw.Id()}'", $"id != '{draw.Id()}'", "id =~ /1/", "zone = 'z0'", "zone = ''");
+
+        // The name zone may be a field too, even of a neighbor, and is then refused without its role.
+        string tag = draw.Pick($"id = '{draw.Id()}'", $"id != '{draw.Id()}'", "id =~ /1/", "zone::tag = 'z0'", "zone::tag = ''");
         return Statement(from.Place, $"DELETE {(draw.OneIn(6) ? "" : $"FROM {from.Table} ")}WHERE {draw.Pick(time, time, tag, $"{tag} AND {time}")}");
     }
 
