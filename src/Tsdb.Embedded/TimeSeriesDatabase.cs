@@ -332,6 +332,10 @@ public sealed class TimeSeriesDatabase : ITsdb, ILabelSpanWriter, IPlainSelector
     internal QueryResult Query(string query, long timestampMs, QueryParameters? parameters = null, CancellationToken cancellationToken = default) =>
         _state.Evaluate(_tenant, "query", query, parameters, (engine, inTenant) => engine.Instant(query, timestampMs, inTenant, cancellationToken));
 
+    /// <summary>Returns the checked syntax tree of a query in PromQL.</summary>
+    internal Tsdb.Query.Syntax.Tree.Expression Parse(string query, CancellationToken cancellationToken) =>
+        (_state.Opening?.Queries ?? Open.Queries).Parse(query, _tenant?.Tenant.Id ?? TenantId.Default, cancellationToken);
+
     /// <summary>Like <see cref="QueryRangeAsync"/>, on this thread.</summary>
     public QueryResult QueryRange(
         string query, DateTimeOffset start, DateTimeOffset end, TimeSpan step, QueryParameters? parameters = null,

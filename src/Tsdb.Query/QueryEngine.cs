@@ -120,6 +120,9 @@ internal sealed class QueryEngine
         return Range(query, QueryTime.Of(start), QueryTime.Of(end), QueryTime.Of(step), parameters, cancellationToken);
     }
 
+    /// <summary>Returns the checked syntax tree of a query.</summary>
+    public Expression Parse(string query, TenantId tenant, CancellationToken cancellationToken) => _parsed.Get(query, tenant, cancellationToken);
+
     /// <summary>Evaluates a part of a query for its coordinator, under this engine's limits other than the timeout. The caller disposes the result.</summary>
     /// <param name="request">The part.</param>
     /// <param name="shards">The virtual shards to read; null for all series of the source.</param>

@@ -20,10 +20,13 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
 {
     private Func<IEnumerable<RowBatch>> _run = () => [];
     private IEnumerator<RowBatch>? _batches;
+    private Relation _result = Relation.OneRow;
     private Action? _findOmissions;
     private bool _isDisposed;
 
     public IReadOnlyList<SqlColumn> Columns { get; private set; } = [];
+
+    public ResultLineage Lineage => field ??= new(_result);
 
     /// <summary>The batch, which is valid until the next is taken.</summary>
     public RowBatch Current => _batches!.Current;
@@ -45,7 +48,8 @@ internal sealed class SqlCursor(StatementContext context, Deadline deadline, boo
             session.Catalog.RequireDatabase();
         }
 
-        Relation result = Bind(QueryGrammar.ParseText(text, session.Limits), session, request);
+        QueryNode query = QueryGrammar.ParseText(text, session.Limits);
+        Relation result = _result = Bind(request.Rewrite?.Invoke(query) ?? query, session, request);
         Columns = ColumnsOf(result);
         _run = () =>
         {

@@ -13,6 +13,9 @@ internal sealed record SqlRequest
     /// <summary>Returns a parameter by its name without the dollar sign; null if there is none.</summary>
     public Func<string, BoundValue?>? Values { get; init; }
 
+    /// <summary>Changes the parsed query before it is bound.</summary>
+    public Func<Syntax.QueryNode, Syntax.QueryNode>? Rewrite { get; init; }
+
     /// <summary>How long the query may take; never longer than the engine's timeout, unless it <see cref="IsStreamed"/>.</summary>
     public TimeSpan? Timeout { get; init; }
 

@@ -50,6 +50,8 @@ public sealed class AccountTests : WebPageTest
         _admin = await Dialog.Locator("pre").InnerTextAsync();
         _server.Client.DefaultRequestHeaders.Authorization = new("Bearer", _admin);
         await Expect(Dialog).Not.ToContainTextAsync("Mozilla");
+        await Page.Keyboard.PressAsync("Escape");
+        await Expect(Dialog).ToContainTextAsync("Have you copied the secret?");
         await SendAsync($"POST api/v1/admin/tenants?name={First}");
         await SendAsync($"POST api/v1/admin/tenants?name={Second}");
         await SendAsync($"POST write?db=acme_db&tenant={First}", "acme_orders value=1");
@@ -247,6 +249,45 @@ public sealed class AccountTests : WebPageTest
         await Link("Upload a file").ClickAsync();
         byte[] bytes = System.Text.Encoding.UTF8.GetBytes(Table);
         await Field("Choose a file").SetInputFilesAsync(new FilePayload { Name = "levels.csv", MimeType = "text/csv", Buffer = bytes });
+    }
+
+    [Test]
+    public async Task Snippets_WithAScopedToken_NameItsDatabase()
+    {
+        string secret = await CreateTokenAsync("plant", $"{Second}&db=plant");
+        await OpenAsync($"{_address}?page=connect&tenant={Second}");
+        await SignInAsync(secret);
+        foreach (string client in (string[])["Telegraf", "Prometheus", "vmagent", ".NET client", "OpenTelemetry in .NET", "curl"])
+        {
+            await Link(client).ClickAsync();
+            await Expect(Link(client)).ToHaveAttributeAsync("aria-current", new System.Text.RegularExpressions.Regex("."));
+            await ExpectTextAsync("plant");
+        }
+
+        string address = (await Page.Locator("pre").First.InnerTextAsync()).Split('\'')[1];
+        using var request = new HttpRequestMessage(HttpMethod.Post, address) { Content = new StringContent("weather,city=Berlin temperature=21.5") };
+        request.Headers.Authorization = new("Bearer", secret);
+        request.Headers.Add("X-Scope-OrgID", Second);
+        (await _server.Client.SendAsync(request)).EnsureSuccessStatusCode();
+        await ExpectTextAsync("Receiving samples");
+
+        await Link("Upload a file").ClickAsync();
+        await Page.Locator("input[type=file]").SetInputFilesAsync(
+            new FilePayload { Name = "a.csv", MimeType = "text/csv", Buffer = "time,v\n2024-04-03T10:00:00Z,1\n"u8.ToArray() });
+        await Expect(Field("Database")).ToHaveValueAsync("plant");
+    }
+
+    [Test]
+    public async Task SignOut_OfATab_LeavesTheUserWhoStaysSignedIn()
+    {
+        await OpenAsync($"{_address}?tenant={First}");
+        await SignInAsync(await CreateTokenAsync("acme_tab", First));
+
+        // As a sign-in in another tab does.
+        string staying = await CreateTokenAsync("acme_staying", First);
+        await Page.EvaluateAsync("secret => localStorage.setItem(Object.keys(sessionStorage).find(key => key.includes('token')), secret)", staying);
+        await Button("Sign out").ClickAsync();
+        await Expect(Page.Locator("header")).ToContainTextAsync("acme_staying");
     }
 
     private async Task SignInAsync(string secret)

@@ -58,7 +58,7 @@ public sealed class BrowsingTests : WebPageTest
         await ExpectTextAsync("Rows 101–120");
         await Expect(Button("Older rows")).ToBeDisabledAsync();
         await Button("SQL").ClickAsync();
-        await Expect(FirstRow).ToHaveTextAsync([new Regex("^19$"), new Regex("^s0$"), new Regex("^h19$"), new Regex("^2020-01-01 19:00:00")]);
+        await Expect(FirstRow).ToHaveTextAsync([new Regex("^2020-01-01 19:00:00"), new Regex("^19$"), new Regex("^s0$"), new Regex("^h19$")]);
         await Button("SQL").ClickAsync();
         await Expect(FirstRow.Nth(1)).ToHaveTextAsync("19");
 
@@ -108,7 +108,7 @@ public sealed class BrowsingTests : WebPageTest
     {
         await OpenAsync(Address("?sql=1"), Phone);
         await Button("air in home").ClickAsync();
-        await Expect(FirstRow.First).ToHaveTextAsync("1119");
+        await Expect(FirstRow.Nth(1)).ToHaveTextAsync("1119");
         await Expect(Page.Locator("label", new() { HasText = "Database" })).ToBeVisibleAsync();
         await Expect(Field("sensor")).ToBeVisibleAsync();
         await CheckAppearanceAsync("browse-phone");

@@ -5,8 +5,9 @@ namespace Tsdb.Browser.Tests;
 
 public sealed class CreateAlertTests : WebPageTest
 {
-    private const string Statement = """SELECT mean("Temperature (°C)") FROM cold_room WHERE sensor !~ /out/ AND $timeFilter GROUP BY time($__interval)""";
-    private const string Title = "cold_room Temperature (°C) where sensor !~ /out/";
+    private const string Statement =
+        """SELECT mean("Temperature (°C)") FROM cold_room WHERE sensor !~ /out/ AND $timeFilter GROUP BY time($__interval), sensor""";
+    private const string Title = "cold_room Temperature (°C)";
 
     private ILocator Episodes => Dialog.Locator("li");
 
@@ -29,7 +30,7 @@ public sealed class CreateAlertTests : WebPageTest
         await Expect(Plot).ToBeVisibleAsync();
         await CheckAppearanceAsync("alert-chart");
         await Button("Create alert").ClickAsync();
-        await Expect(Dialog).ToContainTextAsync($"{Title} has a sample every 15 min");
+        await Expect(Dialog).ToContainTextAsync($"{Title} for each series, over the last 1 d. There is a sample every 15 min.");
         await Field("Threshold").FillAsync("-10");
         await Expect(Dialog).ToContainTextAsync("Would have fired 2 times");
         await Expect(Episodes).ToContainTextAsync(["to the end dead", "for 1 h 30 min recovered"]);
@@ -60,9 +61,8 @@ public sealed class CreateAlertTests : WebPageTest
         await Field("Name").FillAsync("Silent");
         await Button("Save alert").ClickAsync();
 
-        await ServerAlerts.ExpectAsync(
-            server, "Silent: {\"cold_room_Temperature (°C)\"} has been silent for 45 min", $"Warm / \"°C\": {Title} is above -10: -2");
-        await Expect(Rows).ToContainTextAsync(["Fires when {\"cold_room_Temperature (°C)\"} has been silent for 45 min.", $"{Title} is above -10"]);
+        await ServerAlerts.ExpectAsync(server, "Silent: Cold has been silent for 45 min", $"Warm / \"°C\": {Title} is above -10: -2");
+        await Expect(Rows).ToContainTextAsync(["Fires when Cold has been silent for 45 min.", $"{Title} is above -10"]);
         await Expect(Rows.Filter(new() { HasText = "sensor=\"dead\"" })).ToHaveCountAsync(2);
         await Expect(Rows).ToHaveCountAsync(2);
         await CheckAppearanceAsync("alert-firing");
@@ -77,7 +77,7 @@ public sealed class CreateAlertTests : WebPageTest
         await Expect(Dialog).ToContainTextAsync("Would not have fired");
         await CheckAppearanceAsync("alert-edit");
         await Button("Save alert").ClickAsync();
-        await ServerAlerts.ExpectAsync(server, "Silent: {\"cold_room_Temperature (°C)\"} has been silent for 45 min");
+        await ServerAlerts.ExpectAsync(server, "Silent: Cold has been silent for 45 min");
         await ExpectTextAsync($"Fires when {Title} is above 0.");
         await Expect(Rows.Filter(new() { HasText = "sensor=\"dead\"" })).ToHaveCountAsync(1);
         await CheckAppearanceAsync("alert-edited");

@@ -40,6 +40,7 @@ public sealed class DashboardValueTests : DashboardServerTest
         }
 
         await PutAsync("sums", [Stat("edge", "sum"), Stat("sum(shop_sales)", "sum")]);
+        ExpectConsoleErrors("422");
         await OpenAsync(UrlOf("sums"));
         await Expect(Values).ToHaveTextAsync(["3"]); // with the sample at the start, and without that at the end
         await Expect(Page.Locator(".panel").Last).ToContainTextAsync("would count a sample at each step");
@@ -148,7 +149,7 @@ public sealed class DashboardValueTests : DashboardServerTest
         await Expect(Values).ToHaveTextAsync("3");
 
         var released = new TaskCompletionSource();
-        await Page.RouteAsync("**/api/v1/query", async route =>
+        await Page.RouteAsync(ChartQueries, async route =>
         {
             await released.Task;
             await route.ContinueAsync();

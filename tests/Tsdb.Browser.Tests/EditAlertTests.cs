@@ -16,13 +16,14 @@ public sealed class EditAlertTests : WebPageTest
          "panels":[
           {"type":"timeseries","title":"Tenths","unit":"suffix:°C","scale":0.1,"queries":[{"query":"cold{room=~\"$room\"}"}]},
           {"type":"timeseries","title":"Influx","queries":[{"query":"SELECT value FROM cold WHERE room =~ /^$room$/ AND room <> 'b' AND $timeFilter"}]},
+          {"type":"stat","title":"Total","reduce":"sum","queries":[{"query":"SELECT value FROM cold WHERE $timeFilter"}]},
           {"type":"timeseries","title":"Some","queries":[{"query":"sum(cold{room=~\"$some\"})"}]}]}
         """;
 
     private static BrowserNewPageOptions Laptop => new() { ViewportSize = new() { Width = 1366, Height = 800 } };
 
     [Test]
-    public async Task Edit_AlertOfPromQlChart_RenamesItAndConflictsWithOtherChanges()
+    public async Task Edit_AlertOfPromQlChart_KeepsItsNameAndConflictsWithOtherChanges()
     {
         using var directory = new TemporaryDirectory();
         await using ServerProcess server = await ServerProcess.StartAsync(directory.Path, "--rules-api");
@@ -32,21 +33,21 @@ public sealed class EditAlertTests : WebPageTest
         await Expect(Plot).ToBeVisibleAsync();
         await Button("Create alert").ClickAsync();
         await SaveAsync("Threshold", "-10");
-        await ServerAlerts.ExpectAsync(server, "cold is above -10: cold is above -10: -2");
+        await ServerAlerts.ExpectAsync(server, "cold is too high: cold is above -10: -2");
 
-        await Button("Edit cold is above -10").ClickAsync();
+        await Button("Edit cold is too high").ClickAsync();
         await Field("Threshold").FillAsync("-15");
         await Expect(Dialog).ToContainTextAsync("Would have fired 1 time");
-        await CheckAppearanceAsync("alert-renamed");
+        await CheckAppearanceAsync("alert-threshold");
         await SaveAsync("Threshold", "-15");
-        await ServerAlerts.ExpectAsync(server, "cold is above -15: cold is above -15: -2");
+        await ServerAlerts.ExpectAsync(server, "cold is too high: cold is above -15: -2");
         JsonNode group = (await ServerAlerts.GroupsAsync(server)).Single();
-        Assert.That((string?)group["name"], Is.EqualTo("cold is above -15"));
+        Assert.That((string?)group["name"], Is.EqualTo("cold is too high"));
 
         // A client that names no version, as mimirtool, replaces the group while the dialog is open.
-        string path = $"{Ruler}/cold is above -15";
+        string path = $"{Ruler}/cold is too high";
         string theirs = (await server.Client.GetStringAsync(path)).Replace("10000ms", "1s", StringComparison.Ordinal);
-        await Button("Edit cold is above -15").ClickAsync();
+        await Button("Edit cold is too high").ClickAsync();
         await Field("Threshold").FillAsync("-20");
         Assert.That(await PostAsync(server, Ruler, theirs), Is.EqualTo(HttpStatusCode.Accepted));
         await ExpectConflictAsync();
@@ -61,7 +62,7 @@ public sealed class EditAlertTests : WebPageTest
         Assert.That(await PostAsync(server, $"{Ruler}?version={version}", Other), Is.EqualTo(HttpStatusCode.Conflict));
 
         await Page.ReloadAsync();
-        await Button("Edit cold is above -15").ClickAsync();
+        await Button("Edit cold is too high").ClickAsync();
         await Expect(Field("Threshold")).ToHaveValueAsync("-15");
         (await server.Client.DeleteAsync(Ruler)).EnsureSuccessStatusCode();
         await ExpectConflictAsync();
@@ -85,11 +86,14 @@ public sealed class EditAlertTests : WebPageTest
 
         await Button("Create alert").ClickAsync();
         await Field("Threshold").FillAsync("5");
-        await Expect(Dialog).ToContainTextAsync("The condition holds now for 1 series.");
+        await Expect(Dialog).ToContainTextAsync("Would have fired 2 times");
         await CheckAppearanceAsync("alert-sql");
         await SaveAsync("Threshold", "5");
 
-        await ServerAlerts.ExpectAsync(server, "level is above 5: level is above 5: 9");
+        await ServerAlerts.ExpectAsync(server, "level is too high: level is above 5: 9");
+        await Button("Edit level is too high").ClickAsync();
+        await SaveAsync("Threshold", "1");
+        await ServerAlerts.ExpectAsync(server, "level is too high: level is above 1: 2", "level is too high: level is above 1: 9");
         await Page.GotoAsync($"{server.Client.BaseAddress}?page=rules");
         await Page.Locator("a:has(code)").ClickAsync();
         await Expect(Page.GetByText("O'Neil", new() { Exact = true })).ToBeVisibleAsync();
@@ -151,20 +155,25 @@ public sealed class EditAlertTests : WebPageTest
         await OpenDialogAsync("Tenths", "values are multiplied by 0.1");
         await Field("Name").FillAsync("Tenths");
         await SaveAsync("Threshold (°C)", "-19");
-        await OpenDialogAsync("Influx", "cold where room <> 'b' has");
+        await OpenDialogAsync("Influx", "the last value of Influx");
         await SaveAsync("Threshold", "-100");
-        await OpenDialogAsync("Some", "ignores new ones");
+        await OpenDialogAsync("Some", "the last value of Some");
         await Field("Name").FillAsync("Some");
         await SaveAsync("Threshold", "-190");
+
+        await OpenDialogAsync("Total", "The alert checks Total");
+        await Field("Condition").SelectOptionAsync("below");
+        await SaveAsync("Threshold", "-800");
 
         await WriteAsync(server, "new", -45);
         await EvaluateOftenAsync(server);
         await ServerAlerts.ExpectAsync(
             server,
-            "Tenths: cold{room=~\".+\"} is above -19 °C: -18",
-            "Tenths: cold{room=~\".+\"} is above -19 °C: -4.5",
-            "cold where room <> 'b' is above -100: cold where room <> 'b' is above -100: -45",
-            "Some: sum(cold{room=~\"a\"}) is above -190: -180");
+            "Tenths: Tenths is above -19 °C: -18",
+            "Tenths: Tenths is above -19 °C: -4.5",
+            "Influx is too high: Influx is above -100: -45",
+            "Total is too low: Total is below -800: -850",
+            "Some: Some is above -190: -180");
 
         await OpenAsync($"{server.Client.BaseAddress}alerts", Phone);
         await Button("Edit Tenths").First.ClickAsync();
@@ -202,7 +211,7 @@ public sealed class EditAlertTests : WebPageTest
     private async Task OpenDialogAsync(string panel, string text)
     {
         await NavigateAsync("?page=dashboards&tab=d&range=1d");
-        await Page.Locator(".panel").Filter(new() { HasText = panel }).Locator(".plot").HoverAsync();
+        await Page.Locator(".panel").Filter(new() { HasText = panel }).Locator(".plot, .stats").HoverAsync();
         await Button($"Create alert from {panel}").ClickAsync();
         await Expect(Dialog).ToContainTextAsync(text);
         await CheckAppearanceAsync($"alert-panel-{panel}");

@@ -146,7 +146,7 @@ public sealed class JourneyTests : WebPageTest
         await Notice.GetByText("avg by (network)").ClickAsync();
         await Expect(Status).ToContainTextAsync(new Regex(@"^1?\d series"));
 
-        await Page.RouteAsync(RangeQueries, _ => { });
+        await Page.RouteAsync(ChartQueries, _ => { });
         var aborted = new TaskCompletionSource<string?>();
         Page.RequestFailed += (_, request) => _ = request.Url.EndsWith("query_range", StringComparison.Ordinal) && aborted.TrySetResult(request.Failure);
         await Editor.PressAsync("Enter");

@@ -138,12 +138,12 @@ public sealed class QueryPageTests : WebPageTest
     public async Task Server_UnreachableThenOverloaded_RetriesAndKeepsDraft()
     {
         ExpectConsoleErrors("ERR_CONNECTION_REFUSED", "status of 503");
-        await OpenAsync(CpuQuery, prepare: page => page.RouteAsync(RangeQueries, route => route.AbortAsync("connectionrefused")));
+        await OpenAsync(CpuQuery, prepare: page => page.RouteAsync(ChartQueries, route => route.AbortAsync("connectionrefused")));
         await Expect(Notice).ToContainTextAsync("Server unreachable. Retrying in");
-        await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 503, Body = "Too busy.", Headers = [new("Retry-After", "1")] }));
+        await Page.RouteAsync(ChartQueries, route => route.FulfillAsync(new() { Status = 503, Body = "Too busy.", Headers = [new("Retry-After", "1")] }));
         await WriteAsync("half written");
         await Expect(Notice).ToContainTextAsync("Too busy.");
-        await Page.RouteAsync(RangeQueries, route => route.ContinueAsync());
+        await Page.RouteAsync(ChartQueries, route => route.ContinueAsync());
         await Expect(Status).ToContainTextAsync("16 series");
         await Expect(Editor).ToHaveTextAsync("half written");
     }

@@ -139,7 +139,7 @@ public sealed class RangeTests : WebPageTest
         await NavigateAsync("?query=wide_v&view=table&steps=1&step=1m&range=1m&end=2025-10-01T00:01:00Z");
         Assert.That(await ExportAsync("more than 500 series"), Has.Length.EqualTo(1 + (2 * 5100)));
 
-        await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 422, Body = "Too many samples." }));
+        await Page.RouteAsync(ChartQueries, route => route.FulfillAsync(new() { Status = 422, Body = "Too many samples." }));
         await Button("Export").ClickAsync();
         await Button("CSV").ClickAsync();
         await Expect(Dialog).ToContainTextAsync("Too many samples.");
@@ -164,11 +164,11 @@ public sealed class RangeTests : WebPageTest
         await WriteAsync(["room,name=b value=2"]);
         await Expect(Rows).ToHaveCountAsync(2);
 
-        await Page.RouteAsync(RangeQueries, route => route.FulfillAsync(new() { Status = 503, Body = "No upstream." }));
+        await Page.RouteAsync(ChartQueries, route => route.FulfillAsync(new() { Status = 503, Body = "No upstream." }));
         await ExpectTextAsync("Live paused");
         await Expect(Page.Locator(".controls .indicator.on")).ToHaveCountAsync(0);
         await WriteAsync(["room,name=c value=3"]);
-        await Page.RouteAsync(RangeQueries, route => route.ContinueAsync());
+        await Page.RouteAsync(ChartQueries, route => route.ContinueAsync());
         await Expect(Rows).ToHaveCountAsync(3);
         await ExpectTextAsync("Live 1 s");
     }

@@ -84,7 +84,7 @@ public sealed class SpeedTests : WebPageTest
     {
         await SettleAsync();
         await Page.EvaluateAsync("Object.assign(watched, { drawnAt: [], longestTask: 0 })");
-        await Page.RunAndWaitForResponseAsync(input, RangeQueries);
+        await Page.RunAndWaitForResponseAsync(input, ChartQueries);
         await SettleAsync();
         await WaitUntilAsync($"watched.drawnAt.length >= {renderCount}");
     }

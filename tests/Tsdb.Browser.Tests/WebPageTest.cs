@@ -10,7 +10,7 @@ public abstract class WebPageTest : BrowserTest
 {
     protected const string HalfHour = "&range=30m&end=2026-11-24T10:55:00Z";
     protected const string CpuQuery = "?query=rate(node_cpu_seconds_total[1m])" + HalfHour;
-    protected const string RangeQueries = "**/api/v1/query_range";
+    protected const string ChartQueries = "**/api/v1/chart";
 
     /// <summary>The name of a website, which the browser resolves to 127.0.0.1.</summary>
     protected const string ForeignName = "news.example";

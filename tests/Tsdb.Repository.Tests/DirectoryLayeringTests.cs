@@ -62,7 +62,11 @@ public sealed class DirectoryLayeringTests
             "Scans", "Spans", "Catalog", "Optimizing",
             "Binding", TypeUse.Root,
         ],
-        ["Tsdb.Embedded"] = ["JsonWriting", "Forwarding", "Scoping", "Configuration", TypeUse.Root, "DependencyInjection"],
+        ["Tsdb.Embedded"] =
+        [
+            "JsonWriting", "Forwarding", "Scoping", "Configuration", TypeUse.Root, "DependencyInjection",
+            "Charts/Macros", "Charts/Points", "Charts/Requests", "Charts/PromQl", "Charts/Statements", "Charts",
+        ],
         ["Tsdb.Client"] = ["Configuration", "Errors", "Transport", "Reading", "Writing", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Rules"] = ["Yaml", "Templates", "Alerts", "Files", "Evaluation", "Scheduling", TypeUse.Root, "DependencyInjection"],
         ["Tsdb.Monitoring"] =
@@ -76,7 +80,7 @@ public sealed class DirectoryLayeringTests
         [
             "Access", "Configuration", "Transport/Requests", "Transport", "Json", "Errors", "Tenants", "Hosting", "Queries", "Responses", "Access/Guarding",
             "Endpoints/Documentation", "Endpoints", "Endpoints/Read", "Endpoints/RemoteWrite", "Endpoints/Otlp", "Endpoints/Influx/Encoders",
-            "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3",
+            "Endpoints/Influx", "Endpoints/Influx3/Tables", "Endpoints/Influx3", "Endpoints/Charts",
             "Endpoints/Status", "Endpoints/Admin", "Endpoints/Operations", "Endpoints/Import", "Endpoints/Export",
             "Live", "Endpoints/Streaming", "Dashboards", "Endpoints/Dashboards",
             "Endpoints/Setup", "Application", "Metrics", TypeUse.Root,

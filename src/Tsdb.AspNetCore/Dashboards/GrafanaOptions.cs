@@ -14,13 +14,15 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
     private bool IsInstant => targets.All(target => target.Member("instant").IsTrue() && !target.Member("range").IsTrue());
 
     /// <summary>Returns null for a type that cannot be shown.</summary>
-    public static string? TypeOf(JsonElement source, List<string> notes)
+    public static string? TypeOf(JsonElement source, PanelQuery[] queries, List<string> notes)
     {
         switch (source.Member("type").Text())
         {
             case "graph" when source.Member("xaxis", "mode").Text() == "series":
                 return Panel.BarGauge;
             case "timeseries" or "graph":
+            case "barchart" when queries.All(one => Bins().IsMatch(one.Query))
+                && source.Member("transformations").Items().All(one => one.Member("id").Text() != "reduce"):
                 return Panel.TimeSeries;
             case "stat" or "singlestat" or "grafana-singlestat-panel":
                 return source.Member("gauge", "show").IsTrue() ? Panel.Gauge : Panel.Stat;
@@ -72,6 +74,8 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
         panel = panel.Type switch
         {
             Panel.Table => AsTable(panel),
+            Panel.TimeSeries when source.Member("type").Text() == "barchart" =>
+                panel with { Bars = true, Stack = source.Member("options", "stacking").Text() is "normal" or "percent" ? true : null },
             Panel.Stat or Panel.Gauge or Panel.BarGauge => AsValues(panel),
             _ => panel,
         };
@@ -79,10 +83,18 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
         return panel with { Overrides = overrides.Length > 0 ? overrides : null };
     }
 
+    private static bool HasPromQl(Panel panel) => panel.Language is null && !panel.Queries!.All(query => GrafanaInfluxQuery.IsStatement(query.Query));
+
     private static bool IsTable(JsonElement target) => target.Member("expr").Text() is not null && target.Member("format").Text() == "table";
 
     [GeneratedRegex(@"^/?\^?(\w+)\$?/?$")]
     private static partial Regex SingleField();
+
+    // A query in any language that has a row for each bin of time.
+    [GeneratedRegex(
+        @"group\s+by\s.*\btime\s*\(|date_?bin|date_trunc|\[\$\{?__interval",
+        RegexOptions.IgnoreCase | RegexOptions.Singleline | RegexOptions.NonBacktracking)]
+    private static partial Regex Bins();
 
     // An InfluxQL statement that groups by time, or that selects no function.
     [GeneratedRegex(@"\btime\s*\(|^\s*select[^(]*\sfrom\b", RegexOptions.IgnoreCase | RegexOptions.NonBacktracking)]
@@ -119,7 +131,7 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             notes.Add("the rows of its queries are not joined");
         }
 
-        if (panel.Language is null && panel.Queries.Any(one => GrafanaInfluxQuery.IsStatement(one.Query) ? RowsOverTime().IsMatch(one.Query) : !IsInstant))
+        if (HasPromQl(panel) && panel.Queries.Any(one => GrafanaInfluxQuery.IsStatement(one.Query) ? RowsOverTime().IsMatch(one.Query) : !IsInstant))
         {
             notes.Add("it shows the last value of each series, not a row for each time");
         }
@@ -132,6 +144,11 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
         JsonElement options = source.Member("options", "reduceOptions") is { ValueKind: not 0 } current ? current : source.Member("options", "fieldOptions");
         string? reduction = options.Member("values").IsTrue() ? null
             : options.Member("calcs").Items().Concat(source.Member("xaxis", "values").Items()).FirstOrDefault().Text() ?? source.Member("valueName").Text();
+        if (options.Member("values").IsTrue() && !IsInstant)
+        {
+            notes.Add("it shows the last value of each series, not all values");
+        }
+
         bool isNameOnly = reduction == "name" || source.Member("options", "textMode").Text() == "name";
         string? field = options.Member("fields").Text() ?? (targets.Any(IsTable) ? source.Member("tableColumn").Text() : null);
         if (field is not (null or "/.*/") && !(field.Contains("Value", StringComparison.Ordinal) && targets.Length == 1))
@@ -166,7 +183,7 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
             "mean" or "avg" => "mean",
             "sum" or "total" => "sum",
             "first" or "firstNotNull" => "first",
-            "lastNotNull" or "current" when panel.Language is null && !panel.Queries!.All(query => GrafanaInfluxQuery.IsStatement(query.Query)) => "last",
+            "lastNotNull" or "current" when HasPromQl(panel) => "last",
             "diff" => "difference",
             "min" or "max" or "range" => name,
             _ => null,
@@ -175,10 +192,10 @@ internal sealed partial class GrafanaOptions(JsonElement source, JsonElement[] t
         {
             notes.Add($"the last value is shown in place of {name}");
         }
-        else if (reduction == "sum" && panel.Language is null && !IsInstant
+        else if (reduction == "sum" && HasPromQl(panel) && !IsInstant
             && !panel.Queries!.All(query => query.Query.Contains("interval", StringComparison.Ordinal)))
         {
-            notes.Add("the sum depends on the step, which differs from Grafana's");
+            notes.Add("the sum counts each sample once, whereas Grafana's counts it at each step");
         }
 
         return IsInstant && reduction is not ("difference" or "range") ? null : reduction;

@@ -32,9 +32,9 @@ internal sealed class GrafanaPanel(JsonElement dashboard, List<string> skipped)
 
         var notes = new List<string>();
         string? original = source.Member("type").Text();
-        string? type = GrafanaOptions.TypeOf(source, notes);
         (PanelQuery Query, JsonElement Target)[] converted = QueriesOf(source, notes);
         PanelQuery[] queries = [.. converted.Select(one => one.Query)];
+        string? type = GrafanaOptions.TypeOf(source, queries, notes);
         var placed = new Panel(type ?? "", title, source.Member("description").Text())
         {
             Width = (int)Math.Clamp(width ?? 12, 1, Panel.Columns),

@@ -17,6 +17,9 @@ internal sealed record QueryDescription(string Text)
     /// <summary>The database of an InfluxQL or SQL request.</summary>
     public string Database { get; init; } = "";
 
+    /// <summary>True if the text is SQL.</summary>
+    public bool IsSql { get; init; }
+
     /// <summary>The address of the client.</summary>
     public string Client { get; init; } = "";
 

@@ -68,7 +68,8 @@ internal static class HistogramPoints
         output.Raw("]"u8);
     }
 
-    private static void WriteHistogram(JsonText output, Histogram histogram, List<BucketSpan> buckets)
+    /// <summary>Writes one histogram, with a list for its buckets that the caller reuses.</summary>
+    public static void WriteHistogram(JsonText output, Histogram histogram, List<BucketSpan> buckets)
     {
         output.Raw("{\"count\":"u8);
         WriteNumber(output, histogram.Count);

@@ -45,6 +45,9 @@ public sealed class InfluxSeries
     /// <summary>The planned type of each of the <see cref="Columns"/>, which a value may not fit; null for a listing with rows.</summary>
     internal IReadOnlyList<FieldType>? ColumnTypes { get; init; }
 
+    /// <summary>The plan of a <c>SELECT</c> that returns its rows.</summary>
+    internal Analysis.SelectPlan? Plan { get; init; }
+
     /// <summary>The indexes of the columns that are tags.</summary>
     internal IReadOnlyList<int> TagColumns { private get; init; } = [];
 

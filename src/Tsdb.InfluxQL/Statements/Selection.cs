@@ -55,6 +55,7 @@ internal static class Selection
         InfluxSeries SeriesOf(Group group, Batch rows, bool continues) => new(group.Name, group.Tags, columns, rows.Times, rows.Columns, rows.Count)
         {
             Continues = continues,
+            Plan = plan,
             ColumnTypes = types,
             TagColumns = tags,
             IsPlaceholder = rows.Count == 0,

@@ -123,7 +123,7 @@ internal sealed class GroupEvaluator
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested)
         {
-            if (rule.Database is not null)
+            if (rule.Database is not null || rule.Chart is not null)
             {
                 await NotifyAsync().ConfigureAwait(false); // one odd row can fail SQL, and says nothing about the alerts that are firing
             }

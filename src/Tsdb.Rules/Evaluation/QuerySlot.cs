@@ -1,4 +1,5 @@
 using Tsdb.Embedded;
+using Tsdb.Embedded.Charts.Requests;
 using Tsdb.Model.Time;
 using Tsdb.Query;
 using Tsdb.Query.Errors;
@@ -26,6 +27,13 @@ internal sealed class QuerySlot(
     /// <summary>Evaluates the expression of a rule. The caller disposes the result.</summary>
     public RuleResult Evaluate(Rule rule, EvaluationRun run)
     {
+        if (rule.Chart is { } chart)
+        {
+            TimeSeriesDatabase database = Tables ?? throw new QueryExecutionException("a rule with a chart reads a database, and a test has only series");
+            using var context = new ChartContext(database, parameters with { IsRecurring = false }, stop);
+            return ChartAlerts.Evaluate(rule, chart, context, run.SampleMs);
+        }
+
         if (rule.Database is null)
         {
             return RuleResult.Of(Query(rule.Expression, run.SampleMs));

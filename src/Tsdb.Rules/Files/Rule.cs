@@ -20,6 +20,9 @@ internal sealed class Rule
     /// <summary>The database of an expression in SQL; null for PromQL.</summary>
     public string? Database { get; init; }
 
+    /// <summary>Set if the expression is the query of a chart, in any language and with its macros.</summary>
+    public ChartCondition? Chart { get; init; }
+
     public required RuleInputs Inputs { get; init; }
 
     /// <summary>The labels of its group, overridden by its own, sorted by name.</summary>
@@ -36,8 +39,8 @@ internal sealed class Rule
     public string Identity => field ??= $"{IsAlerting}\0{Name}{string.Concat(Labels.Select(label => $"\0{label.Name}\0{label.Text}"))}";
 
     /// <summary>The path and query of the page that shows its result. The links of its alerts end with it.</summary>
-    public string Link => field ??= Database is null
-        ? TemplateFunctions.TableLink(Query)
+    public string Link => field ??= Chart is not null ? $"/?page=alerts&match={GoText.EscapeQuery(Name)}&rule={Chart.Fingerprint}"
+        : Database is null ? TemplateFunctions.TableLink(Query)
         : $"/?query={GoText.EscapeQuery(Query)}&view=table&sql=1&db={GoText.EscapeQuery(Database)}";
 
     private LabelOverrides Overrides => field ??= new([(LabelNames.MetricName, Name), .. Labels.Select(label => (label.Name, label.Text))]);

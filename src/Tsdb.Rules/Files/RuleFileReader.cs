@@ -142,7 +142,11 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
 
         Template? Parse(YamlValue value, string text) => isAlerting ? ParseTemplate(alert, value, text) : null;
         IEnumerable<RuleText> labels = Texts(rule["labels"], areLabels: true, Parse).Concat(groupLabels.Select(one => isAlerting ? Inherit(one, alert) : one));
-        (string query, RuleInputs inputs) = ParseExpression(rule["expr"], isSql: database is not null, isAlerting);
+        string text = rule["expr"].Text() is { Length: > 0 } given ? given : throw rule["expr"].Error("field 'expr' must be set in rule");
+        ChartCondition? chart = database is null || rule["chart"].IsNull
+            ? ChartCondition.Read(rule["chart"], text)
+            : throw rule["chart"].Error("a chart names its own language and database, so its group has no type");
+        (string query, RuleInputs inputs) = chart is null ? ParseExpression(rule["expr"], text, isSql: database is not null, isAlerting) : (text, chart.Inputs);
         var result = new Rule
         {
             Name = isAlerting ? alert : record,
@@ -150,7 +154,8 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
             Query = query,
             Database = database,
             Inputs = inputs,
-            Expression = rule["expr"].Text()!,
+            Expression = text,
+            Chart = chart,
             Labels = [.. labels.DistinctBy(label => label.Name).OrderBy(label => label.Name, StringComparer.Ordinal)],
             Annotations = Texts(rule["annotations"], areLabels: false, Parse),
             For = rule["for"].Duration() ?? default,
@@ -160,6 +165,7 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
         {
             { IsAlerting: true } => null,
             { Annotations.Count: > 0 } => "annotations",
+            { Chart: not null } => "chart",
             { For.Ticks: > 0 } => "for",
             { KeepFiringFor.Ticks: > 0 } => "keep_firing_for",
             _ => null,
@@ -167,9 +173,8 @@ internal sealed class RuleFileReader(string file, QueryFeatures features)
         return misplaced is null ? result : throw rule[misplaced].Error($"invalid field '{misplaced}' in recording rule");
     }
 
-    private (string Query, RuleInputs Inputs) ParseExpression(YamlValue value, bool isSql, bool isAlerting)
+    private (string Query, RuleInputs Inputs) ParseExpression(YamlValue value, string text, bool isSql, bool isAlerting)
     {
-        string text = value.Text() is { Length: > 0 } given ? given : throw value.Error("field 'expr' must be set in rule");
         try
         {
             if (isSql)

@@ -23,6 +23,7 @@ internal static class RuleGroupWriter
     private static YamlNode Describe(Rule rule, string expression) => Map(
         (rule.IsAlerting ? "alert" : "record", Text(rule.Name)),
         ("expr", Text(expression)),
+        ("chart", rule.Chart is { } chart ? Map([.. chart.Written.Select(entry => (entry.Key, (YamlNode?)Text(entry.Value)))]) : null),
         ("for", rule.For > TimeSpan.Zero ? Duration(rule.For) : null),
         ("keep_firing_for", rule.KeepFiringFor > TimeSpan.Zero ? Duration(rule.KeepFiringFor) : null),
         ("labels", Texts(rule.Labels)),

@@ -18,7 +18,7 @@ internal sealed record RuleInputs(IReadOnlyList<LabelMatcher> Metrics, long Rang
     public bool ReadsAlerts => Metrics.Any(IsAlerts);
 
     /// <summary>True if missing series can give it a result, as with <c>absent(up)</c>, <c>x or vector(0)</c> or <c>a unless b</c>.</summary>
-    public bool ReactsToAbsence { get; private init; }
+    public bool ReactsToAbsence { get; init; }
 
     /// <summary>Its selectors, without ranges and modifiers.</summary>
     public IReadOnlyList<string> Selectors { get; private init; } = [];

@@ -21,7 +21,8 @@ internal sealed record ListedRule(
     [property: AllowedValues("ok", "err", "unknown")] string Health, string? LastError, double EvaluationTime, Rfc3339Time LastEvaluation,
     [property: AllowedValues("alerting", "recording")] string Type,
     [property: Description("Names a matcher of le or quantile that spells its number otherwise than the series do.")] string? Warning,
-    [property: Description("For a rule in SQL: its database.")] string? Db);
+    [property: Description("For a rule in SQL: its database.")] string? Db,
+    [property: Description("For an alert that watches a chart: the keys of its chart.")] IReadOnlyDictionary<string, string>? Chart);
 
 [Description("The pending and firing alerts.")]
 internal sealed record AlertList(IEnumerable<ListedAlert> Alerts);

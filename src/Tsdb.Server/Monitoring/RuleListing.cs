@@ -68,7 +68,8 @@ internal sealed record RuleListing(
             rule.Labels.Count > 0 || rule.IsAlerting ? MapOf(rule.Labels) : null,
             Annotations: null, Alerts: null, status.LastEvaluation is null ? "unknown" : status.Error is null ? "ok" : "err",
             status.Error is null ? null : Failure.Translated(status.Error),
-            status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording", status.Warning, rule.Database);
+            status.Duration.TotalSeconds, TimeOf(status.LastEvaluation), rule.IsAlerting ? "alerting" : "recording", status.Warning, rule.Database,
+            rule.Chart?.Written);
         return !rule.IsAlerting ? listed : listed with
         {
             State = TextOf(status.Alerts.Select(alert => alert.State).DefaultIfEmpty(AlertState.Inactive).Max()),

@@ -38,7 +38,8 @@ public sealed partial class ScopedRouteTests
 
         Assert.That(await ForeignStateAsync(admin), Is.EqualTo(before));
         Assert.That(served, Is.EqualTo("""
-            /-/healthy /-/ready /api/v1/explain /api/v1/export /api/v1/export/csv /api/v1/format_query /api/v1/import /api/v1/import/csv
+            /-/healthy /-/ready /api/v1/chart /api/v1/chart/options /api/v1/chart/text
+            /api/v1/explain /api/v1/export /api/v1/export/csv /api/v1/format_query /api/v1/import /api/v1/import/csv
             /api/v1/import/prometheus /api/v1/import/table /api/v1/import/table/check /api/v1/import/table/preview /api/v1/label/{name}/values /api/v1/labels
             /api/v1/metadata /api/v1/notifications /api/v1/otlp/v1/metrics /api/v1/parse_query /api/v1/query /api/v1/query_exemplars /api/v1/query_range
             /api/v1/read /api/v1/series /api/v1/status/access /api/v1/status/buildinfo /api/v1/status/tsdb /api/v1/stream /api/v1/stream/poll /api/v2/buckets

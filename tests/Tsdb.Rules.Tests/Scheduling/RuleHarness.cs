@@ -205,7 +205,7 @@ internal sealed class RuleHarness : IRuleHost, IAlertSink, IAsyncDisposable
         await _db.DisposeAsync();
     }
 
-    private static async Task<RuleHarness> StartAsync(RuleGroup[] groups)
+    public static async Task<RuleHarness> StartAsync(RuleGroup[] groups)
     {
         var harness = new RuleHarness { _groups = groups };
         await harness._db.StartAsync(default);

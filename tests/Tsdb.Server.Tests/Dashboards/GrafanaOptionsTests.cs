@@ -124,6 +124,7 @@ public sealed class GrafanaOptionsTests
     [TestCase("'type': 'stat', 'fieldConfig': {'defaults': {'mappings': [{'type': 'regex'}]}}", "Skipped a value mapping of the type regex.")]
     [TestCase("'type': 'stat', 'targets': [{'expr': 'a'}, {'refId': 'B', 'expression': '$A * 2'}]", "Skipped query B, which is not PromQL or InfluxQL.")]
     [TestCase("'type': 'table'", "It shows the last value of each series, not a row for each time.")]
+    [TestCase("'type': 'stat', 'options': {'reduceOptions': {'values': true}}", "It shows the last value of each series, not all values.")]
     [TestCase("'type': 'piechart'", "The chart is shown as a bar gauge, with one value for each series.")]
     [TestCase(
         "'type': 'gauge', 'fieldConfig': {'overrides': [{'matcher': {'id': 'byValue'}, 'properties': [{'id': 'unit', 'value': 's'}]}]}",
@@ -139,6 +140,15 @@ public sealed class GrafanaOptionsTests
         DashboardDocument document = Parse(members);
         Assert.That(DashboardDocument.OfStored("a", document.ToJson()).Dashboard.Panels[0].Notes, Is.EqualTo(new[] { note }));
         Assert.That(document.Skipped.Single(), Does.EndWith(note[1..]));
+    }
+
+    [TestCase("'type': 'table'", "SELECT v FROM m", "table", null)]
+    [TestCase("'type': 'stat', 'options': {'reduceOptions': {'calcs': ['sum']}}", "SELECT v FROM m", "stat", null)]
+    [TestCase("'type': 'barchart'", "SELECT sum(v) FROM m GROUP BY time(1d)", "timeseries", true)]
+    public void Parse_StatementThatIsShownAsInGrafana_HasNoNote(string members, string query, string type, bool? hasBars)
+    {
+        Panel panel = Parse($"{members}, 'targets': [{{'rawQuery': true, 'query': '{query}'}}]").Dashboard.Panels[0];
+        Assert.That((panel.Type, panel.Bars, panel.Notes?.Count), Is.EqualTo((type, hasBars, (int?)null)));
     }
 
     [Test]

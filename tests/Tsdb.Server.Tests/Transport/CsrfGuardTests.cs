@@ -150,7 +150,8 @@ public sealed class CsrfGuardTests
         // /query does its own check for statements that create something.
         Assert.That(readOnly, Is.EqualTo(new[]
         {
-            "/api/v1/alertmanagers", "/api/v1/alerts", "/api/v1/explain", "/api/v1/export", "/api/v1/export/csv", "/api/v1/export/native",
+            "/api/v1/alertmanagers", "/api/v1/alerts", "/api/v1/chart", "/api/v1/chart/options", "/api/v1/chart/text",
+            "/api/v1/explain", "/api/v1/export", "/api/v1/export/csv", "/api/v1/export/native",
             "/api/v1/format_query", "/api/v1/import/table/check", "/api/v1/import/table/preview",
             "/api/v1/labels", "/api/v1/metadata", "/api/v1/notifications", "/api/v1/parse_query",
             "/api/v1/query", "/api/v1/query_exemplars", "/api/v1/query_range",

@@ -72,7 +72,7 @@ internal sealed class TableQueries(
     }
 
     private static QueryDescription DescriptionOf(HttpContext context, SqlQuery query) =>
-        QueryDescription.Of(context, RequestParameters.WithoutPasswords(query.Text)) with { Database = query.Database ?? "" };
+        QueryDescription.Of(context, RequestParameters.WithoutPasswords(query.Text)) with { Database = query.Database ?? "", IsSql = true };
 
     private Func<RunningQuery, SqlTables> Opener(HttpContext context, SqlQuery query)
     {

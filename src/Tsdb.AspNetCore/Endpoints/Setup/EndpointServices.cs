@@ -3,6 +3,7 @@ using Tsdb.AspNetCore.Access.Guarding;
 using Tsdb.AspNetCore.Configuration;
 using Tsdb.AspNetCore.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Admin;
+using Tsdb.AspNetCore.Endpoints.Charts;
 using Tsdb.AspNetCore.Endpoints.Dashboards;
 using Tsdb.AspNetCore.Endpoints.Export;
 using Tsdb.AspNetCore.Endpoints.Import;
@@ -67,7 +68,7 @@ internal static class EndpointServices
             .AddEndpoint<TableRuleEndpoints>().AddSingleton<ConflictingPosts>()
             .AddEndpoint<NativeFormatEndpoints>().AddEndpoint<ExportEndpoints>().AddEndpoint<Influx3QueryEndpoints>()
             .AddEndpoint<StorageStatusEndpoint>().AddEndpoint<CancelQueryEndpoint>().AddEndpoint<DashboardEndpoints>().AddEndpoint<ForwardingStatusEndpoint>()
-            .AddEndpoint<ResendEndpoint>();
+            .AddEndpoint<ResendEndpoint>().AddEndpoint<ChartEndpoints>();
     }
 
     public static IServiceCollection AddEndpoint<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>(

@@ -16,4 +16,6 @@ internal sealed record AccessStatus(
     [property: Description("The file whose content the first token needs. Only for an administrator, and only while no token exists.")]
     string? BootstrapSecretFile = null,
     [property: Description("The databases and labels that the caller's token is limited to, such as db=plant, site=a. Absent if it has no scope.")]
-    string? Scope = null);
+    string? Scope = null,
+    [property: Description("The databases that the caller's token is limited to. Absent if it may use all.")]
+    string[]? Databases = null);

@@ -36,10 +36,12 @@ internal sealed class ActiveQueriesEndpoint(ActiveQueries queries, IAccessPolicy
         (decimal)(time.GetUtcNow() - query.Admitted).Ticks / TimeSpan.TicksPerSecond, // a small double would be written with an exponent
         query.Progress.SeriesRead,
         query.Progress.SamplesRead,
-        query.HeldBytes);
+        query.HeldBytes,
+        query.Description.IsSql ? true : null);
 }
 
 internal sealed record ActiveQuery(
     long Id, string Query, [property: AllowedValues("running", "waiting", "answering")] string State, string Tenant, string Database, string Client,
     [property: Description("The name of the client's token or user. Absent if it is anonymous.")] string? Caller,
-    string Path, UnixTime Start, decimal ElapsedSeconds, long SeriesRead, long SamplesRead, long BytesHeld);
+    string Path, UnixTime Start, decimal ElapsedSeconds, long SeriesRead, long SamplesRead, long BytesHeld,
+    [property: Description("True for a query in SQL. Absent otherwise.")] bool? IsSql);

@@ -27,7 +27,7 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
         string[] names = [.. from tenant in tenants.All where !tenant.IsBeingDeleted && scope.Includes(tenant.Name) select tenant.Name];
         AccessRights rights = access.RightsOf(context);
         bool canCreateFirstToken = !access.HasTokens && rights.HasFlag(AccessRights.Admin) && scope.IsAll;
-        string? dataScope = (context.User.Identity as KnownIdentity)?.Token?.Data?.ToString();
+        var dataScope = (context.User.Identity as KnownIdentity)?.Token?.Data;
         var status = new AccessStatus(
             context.User.Identity?.Name,
             AccessRightsText.Of(rights),
@@ -38,7 +38,8 @@ internal sealed class AccessStatusEndpoint(AccessPolicy access, TenantTable tena
             browsers.IsEnabled,
             access.IsEnforced && access.HasTokens,
             canCreateFirstToken ? bootstrapSecret.FullPath : null,
-            dataScope);
+            dataScope?.ToString(),
+            dataScope?.Databases is [_, ..] databases ? [.. databases] : null);
         return Envelope.WriteAsync(context, status, DatabaseStatusJson.Default.Access);
     }
 }

@@ -98,6 +98,7 @@ public sealed class OperationsTests
         string[] expected =
         [
             "/write", "/api/v2/write", "/api/v1/write", "/query", "/ping", "/health", "/api/v1/query", "/api/v1/query_range", "/api/v1/explain",
+            "/api/v1/chart", "/api/v1/chart/text", "/api/v1/chart/options",
             "/v1/metrics", "/api/v1/otlp/v1/metrics", "/opentelemetry/v1/metrics", "/api/v1/series", "/api/v1/labels",
             "/api/v1/label/{name}/values", "/api/v1/status/buildinfo", "/api/v1/status/tsdb",
             "/api/v1/status/unread_metrics", "/api/v1/status/reads", "/api/v1/status/config", "/api/v1/status/flags",

@@ -1,5 +1,4 @@
 import type { Labels } from "../promql/labels";
-import { type Grid, indexAt, stepCount, timeAt } from "../series/grid";
 import type { Series } from "../series/response";
 import type { Condition } from "./condition";
 
@@ -11,28 +10,22 @@ export interface Episode {
   end?: number;
 }
 
-/** Replays a rule over the values of its measure; for silence, these are 0 while the series is silent. */
-export function episodesOf({ labels, times, values }: Series, grid: Grid, { kind, threshold, duration }: Condition, latches: boolean): Episode[] {
-  const steps = new Float64Array(stepCount(grid)).fill(NaN);
-  for (const [i, time] of times.entries()) steps[indexAt(grid, time)] = values[i];
-  const isBad = { above: (value: number) => value > threshold, below: (value: number) => value < threshold, silent: (value: number) => value === 0 }[kind];
-  const wait = kind === "silent" ? 0 : duration;
+export const meets = (value: number, { kind, threshold }: Condition) => (kind === "above" ? value > threshold : value < threshold);
 
-  const episodes: Episode[] = [];
-  let firing: Episode | undefined;
-  let activeAt: number | undefined;
-  for (const [index, value] of steps.entries()) {
-    const time = timeAt(grid, index);
-    if (isBad(value) || (firing && latches && Number.isNaN(value))) {
-      activeAt ??= time;
-      if (firing || time - activeAt < wait) continue;
-      firing = { labels, start: time };
-      episodes.push(firing);
-    } else {
-      if (firing) firing.end = time;
-      firing = undefined;
-      activeAt = undefined;
-    }
+/** Replays a condition over the points of a line. Each value holds until the next, or until its series has missed one. */
+export function episodesOf({ labels, times, values, gaps, cadence }: Series, rangeEnd: number, condition: Condition): Episode[] {
+  const { kind, duration, survivesSilence } = condition;
+  const spans: [start: number, end: number][] = [];
+  for (const [i, time] of times.entries()) {
+    const next = times[i + 1] ?? Infinity;
+    const fallsSilent = cadence > 0 && (gaps.has(i + 1) || (next === Infinity && rangeEnd - time > 1.5 * cadence));
+    const end = fallsSilent && !survivesSilence && kind !== "silent" ? time + cadence : next;
+    const last = spans.at(-1);
+    if (kind === "silent") spans.push([time, end]);
+    else if (meets(values[i], condition) && last?.[1] === time) last[1] = end;
+    else if (meets(values[i], condition)) spans.push([time, end]);
   }
-  return episodes;
+  return spans
+    .filter(([start, end]) => start + duration < end && start + duration <= rangeEnd)
+    .map(([start, end]) => ({ labels, start: start + duration, end: end === Infinity ? undefined : end }));
 }

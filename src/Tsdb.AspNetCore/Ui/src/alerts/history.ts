@@ -1,4 +1,4 @@
-import { queryRange } from "../api/queries";
+import { queryChart } from "../api/charts";
 import { type Labels, labelsText, quote } from "../promql/labels";
 import { day, formatDuration, minute } from "../text/duration";
 import { type Episode, episodesOf } from "./episodes";
@@ -19,9 +19,9 @@ export async function loadFirings(
   const end = Date.now();
   const grid = { start: end - Math.ceil(historyRange / step) * step, end, step };
   const query = `max without (alertname, alertstate) (present_over_time(ALERTS{alertname=${quote(name)},alertstate="firing"}[${formatDuration(step)}]))`;
-  const { series, isTruncated } = await queryRange(query, grid, { limit: maxSeries }, signal);
-  const present = { kind: "above", threshold: 0, duration: 0, survivesSilence: false } as const;
-  const episodes = series.flatMap((one) => episodesOf(one, grid, present, false)).sort((a, b) => b.start - a.start);
+  const { series, isTruncated = false } = await queryChart({ query, limit: maxSeries }, grid, signal, end);
+  const present = { kind: "above", threshold: 0, duration: 0 } as const;
+  const episodes = series.flatMap((one) => episodesOf(one, end, present)).sort((a, b) => b.start - a.start);
 
   // The last step also has the alerts that were resolved during it.
   const open = new Set(firing.map(keyOf));

@@ -2,7 +2,6 @@ import type { Panel, ValueOptions } from "../api/dashboards";
 import { fieldResolver } from "../dashboards/overrides";
 import { unitOf } from "../dashboards/units";
 import { plain, type Unit } from "../text/numbers";
-import { asOperand } from "./rules";
 
 /** Converts the values of a query to the numbers that its chart shows, without a prefix such as k or Mi. */
 export interface Scale {
@@ -33,10 +32,8 @@ export function optionsOfQuery(panel: Panel, position: number): ValueOptions | u
   return fieldResolver({ ...panel, overrides }, new Map())({ name: "", position });
 }
 
-export const scaled = (query: string, scale: Scale) => (scale.factor === 1 ? query : `${asOperand(query)} ${conversionOf(scale)}`);
-
-/** Divides where it can: 3 × 0.1 is above 0.3, and 3 / 10 is not. */
-export function conversionOf({ factor }: Scale): string {
-  const divisor = Number((1 / factor).toPrecision(15));
-  return Number.isInteger(divisor) ? `/ ${divisor}` : `* ${factor}`;
+/** Divides where it can, as the server does: 3 × 0.1 is above 0.3, and 3 / 10 is not. */
+export function scaled(value: number, factor: number): number {
+  const divisor = Math.round(1 / factor);
+  return Math.abs(divisor * factor - 1) < 1e-15 ? value / divisor : value * factor;
 }

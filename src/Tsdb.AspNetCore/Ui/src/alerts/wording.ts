@@ -7,17 +7,12 @@ const maxTitleInName = 200;
 
 export function summaryOf({ title, unit }: Named, { kind, threshold, duration }: Condition): string {
   if (kind === "silent") return `${title} has been silent for ${humanizeDuration(duration)}`;
-  return `${title} is ${kind} ${threshold}${unit && ` ${unit}`}`;
+  return `${title} is ${kind} ${threshold}${unit ? ` ${unit}` : ""}`;
 }
 
-export const defaultNameOf = ({ title, unit }: Named, condition: Condition) => summaryOf({ title: title.slice(0, maxTitleInName), unit }, condition);
-
-/** True for the default name of any condition, because the API can change a threshold without the name. */
-export function isDefaultName(name: string, { title, unit }: Named): boolean {
-  const start = title.slice(0, maxTitleInName);
-  const words = /^ (?:has been silent for(?: \d+ [a-z]+)+|is (?:above|below) -?\d[\d.e+-]*(?: (.*))?)$/.exec(name.slice(start.length));
-  return name.startsWith(start) && words !== null && (words[1] ?? unit) === unit;
-}
+/** It has no threshold, so that a change of that keeps the alert and its silences. */
+export const defaultNameOf = ({ title }: Named, kind: Condition["kind"]) =>
+  `${title.slice(0, maxTitleInName)} is ${{ above: "too high", below: "too low", silent: "silent" }[kind]}`;
 
 /** The condition as a sentence. */
 export function describe(subject: Named, condition: Condition): string {

@@ -46,6 +46,8 @@ export interface Rule {
   query: string;
   /** The database of a rule in SQL. */
   db?: string;
+  /** For an alert that watches a chart, whose query it has. */
+  chart?: Record<string, string>;
   labels?: LabelMap;
   health: "ok" | "err" | "unknown";
   lastError?: string;

@@ -5,7 +5,7 @@ import { type Extent, isDrawnAsRows } from "../series/extent";
 import * as sql from "../sql/text";
 import { isoTime } from "../text/time";
 import { send } from "./client";
-import { readTables } from "./influx";
+import { readTables, runConfirmed } from "./influx";
 import { timeAtEnd } from "./schema";
 
 /** The rows of a table, or those with some tag values, or from a start until before an end. */
@@ -70,10 +70,7 @@ export async function drawsRows({ database, measurement }: Rows, tags: string[])
  */
 export async function deleteCounted(rows: Rows, counted: Count): Promise<boolean> {
   const { database, measurement, filter = [], times } = rows;
-  const run = async (q: string) => {
-    const { results } = await (await send("POST", "query", { q, db: database })).json();
-    if (results[0]?.error) throw new Error(results[0].error);
-  };
+  const run = (statement: string) => runConfirmed(statement, database);
   if (JSON.stringify(await countRows(rows, undefined, counted.bounds)) !== JSON.stringify(counted)) return false;
 
   const conditions = [...counted.bounds, ...filter.map(([tag, value]) => `${identifier(tag)}::tag = ${literal(value)}`)];

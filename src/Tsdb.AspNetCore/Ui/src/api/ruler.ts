@@ -5,6 +5,7 @@ import { access } from "./status";
 export interface NewAlert {
   alert: string;
   expr: string;
+  chart: Record<string, string | undefined>;
   for?: string;
   annotations: LabelMap;
 }
@@ -34,17 +35,13 @@ async function checkName(name: string) {
 const post = (parameter: string, rule: NewAlert, keys: Record<string, string | undefined>) =>
   send("POST", `${root}/${chartNamespace}?${parameter}`, new Blob([JSON.stringify({ name: rule.alert, ...keys, rules: [rule] })]));
 
-/** Never replaces a rule. */
-export async function createAlert(rule: NewAlert) {
+/** Never replaces a rule. @param isCheap False to keep the server's interval, because each evaluation reads a long range. */
+export async function createAlert(rule: NewAlert, isCheap: boolean) {
   await checkName(rule.alert);
   const create = (interval?: string) => post("create_only=true", rule, { interval });
-  await create("10s").catch((error) => (error instanceof ApiError && error.message.includes("(limit rule_interval)") ? create() : Promise.reject(error)));
-}
-
-/** Keeps the server's interval, because the query reads the whole range of its chart each time. */
-export async function createSqlAlert(rule: NewAlert, db: string) {
-  await checkName(rule.alert);
-  await post("create_only=true", rule, { type: "sql", db });
+  await create(isCheap ? "10s" : undefined).catch((error) =>
+    error instanceof ApiError && error.message.includes("(limit rule_interval)") ? create() : Promise.reject(error),
+  );
 }
 
 function explainConflict(error: unknown): never {

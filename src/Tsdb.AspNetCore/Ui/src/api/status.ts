@@ -15,7 +15,12 @@ export interface Access {
   bootstrapSecretFile?: string;
   /** The databases and labels that the token is limited to, as text. */
   scope?: string;
+  /** The databases that it is limited to. */
+  databases?: string[];
 }
+
+/** The database that the token may use, if it is limited to some. */
+export const ownDatabase = () => access.value?.databases?.at(0);
 
 export interface Tenant {
   name: string;
@@ -43,6 +48,7 @@ export interface ActiveQuery {
   caller?: string;
   /** Of InfluxQL and SQL. */
   database: string;
+  isSql?: boolean;
   tenant: string;
   path: string;
   start: number;

@@ -28,7 +28,7 @@ export function Chart({ scene, interval, areDates, onZoom, onBack }: Props) {
   const plot = useRef<Plot>(null);
   const [box, setBox] = useState<Box>();
   const [announcement, announce] = useAnnouncer();
-  const target = { grid: scene.grid, interval, onZoom };
+  const target = { interval, onZoom };
   const [gestures] = useState(() => new Gestures(target));
   gestures.target = target;
   const activate = (event: Event) => {

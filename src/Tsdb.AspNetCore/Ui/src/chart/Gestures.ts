@@ -1,10 +1,9 @@
 import { signal } from "@preact/signals";
-import { type Grid, type Interval, indexAt, timeAt, transformed } from "../series/grid";
+import { type Interval, transformed } from "../series/grid";
 import { clamp } from "../text/numbers";
 import { cursor } from "./cursor";
 
 export interface GestureTarget {
-  grid: Grid;
   interval: Interval;
   onZoom: (interval: Interval) => void;
 }
@@ -97,8 +96,7 @@ export class Gestures {
 
   private setCursor(event: PointerEvent, isPinned: boolean) {
     const { x, height } = positionOf(event);
-    const { grid } = this.target;
-    cursor.value = { time: timeAt(grid, indexAt(grid, this.timeOf(x))), height, isPinned };
+    cursor.value = { time: this.timeOf(clamp(x, 0, 1)), height, isPinned };
   }
 
   private timeOf(x: number) {

@@ -79,7 +79,7 @@ export class Plot {
   }
 
   private surface(context: CanvasRenderingContext2D) {
-    return new Surface(context, this.plot.bbox.width, this.plot.bbox.height, this.state.scene, this.state.interval);
+    return new Surface(context, this.plot.bbox.width, this.plot.bbox.height, this.state.interval);
   }
 
   private options(): Omit<uPlot.Options, "width" | "height"> {

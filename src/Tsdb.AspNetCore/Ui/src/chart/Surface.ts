@@ -1,56 +1,43 @@
-import { type Grid, type Interval, indexAt, stepCount, timeAt } from "../series/grid";
-import { clamp } from "../text/numbers";
-import type { Scene, Trace } from "./scene";
+import { countUpTo, type Interval } from "../series/grid";
+import type { Trace } from "./scene";
 import { heightOf, type ValueAxis } from "./valueAxis";
 
-/** The plot area of a canvas in device pixels, and the mapping of steps and values to it. */
+/** The plot area of a canvas in device pixels, and the mapping of times and values to it. */
 export class Surface {
-  /** The visible steps, and one more on either side. */
-  readonly first: number;
-  readonly last: number;
-  readonly stepPx: number;
   readonly ratio = devicePixelRatio;
-  private readonly grid: Grid;
-  private readonly start: number;
-  private readonly scratch: Float64Array;
+  private scratch = new Float64Array(0);
   private readonly style = getComputedStyle(document.documentElement);
 
   constructor(
     readonly context: CanvasRenderingContext2D,
     readonly width: number,
     readonly height: number,
-    { grid }: Scene,
-    { start, end }: Interval,
-  ) {
-    this.first = Math.max(0, indexAt(grid, start) - 1);
-    this.last = Math.min(stepCount(grid) - 1, indexAt(grid, end) + 1);
-    this.stepPx = (grid.step / (end - start)) * width;
-    this.grid = grid;
-    this.start = start;
-    this.scratch = new Float64Array(this.last - this.first + 1);
+    readonly interval: Interval,
+  ) {}
+
+  /** The visible points, and one more on either side. */
+  visible({ times }: Trace): [first: number, last: number] {
+    return [Math.max(0, countUpTo(times, this.interval.start) - 1), Math.min(times.length - 1, countUpTo(times, this.interval.end))];
   }
 
-  /** @param index May have a fraction. */
-  x(index: number) {
-    const nearest = clamp(Math.round(index), 0, stepCount(this.grid) - 1);
-    return this.xAt(timeAt(this.grid, nearest)) + (index - nearest) * this.stepPx;
-  }
-
-  xAt(time: number) {
-    return ((time - this.start) / this.grid.step) * this.stepPx;
+  x(time: number) {
+    const { start, end } = this.interval;
+    return ((time - start) / (end - start)) * this.width;
   }
 
   y(axis: ValueAxis, value: number) {
     return (1 - heightOf(axis, value)) * this.height;
   }
 
-  /** Returns `y` for the steps from `first` to `last`. The array is reused by the next call. */
-  ys({ axis, tops: values }: Trace): Float64Array {
-    const { scratch, first, height } = this;
-    const { isLog, low, high } = axis;
-    const scale = height / (high - low);
-    for (let i = 0; i < scratch.length; i++) scratch[i] = isLog ? this.y(axis, values[first + i]) : (high - values[first + i]) * scale;
-    return scratch;
+  /** Returns `y` for the visible points. The array is reused by the next call. */
+  ys(trace: Trace): Float64Array {
+    const [first, last] = this.visible(trace);
+    if (this.scratch.length <= last - first) this.scratch = new Float64Array(last - first + 1);
+    const ys = this.scratch.subarray(0, last - first + 1);
+    const { axis, tops } = trace;
+    const scale = this.height / (axis.high - axis.low);
+    for (let i = 0; i < ys.length; i++) ys[i] = axis.isLog ? this.y(axis, tops[first + i]) : (axis.high - tops[first + i]) * scale;
+    return ys;
   }
 
   /** @param color The name of a CSS variable, or a color. */

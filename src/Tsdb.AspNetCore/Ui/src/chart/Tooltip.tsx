@@ -4,7 +4,7 @@ import { colorOf, cssColor } from "../series/styles";
 import { isPhone } from "../state/preferences";
 import { clamp, formatValue } from "../text/numbers";
 import { formatTime, wallClock } from "../text/time";
-import { bucketAt, cursor, exemplarAt, nearestTo, readOut } from "./cursor";
+import { bucketAt, cursor, exemplarAt, nearestTo, type Reading, stepAt, textOf, timeTextOf } from "./cursor";
 import type { Box, PlotState } from "./Plot";
 import { Swatch } from "./Swatch";
 import type { PlacedExemplar } from "./scene";
@@ -35,9 +35,9 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
 
   const exemplar = exemplarAt(scene, at);
   const readings = nearestTo(scene, at);
-  const shown = readings.slice(0, isPhone.value ? 3 : 8).map(({ trace }) => readOut(scene, trace, at.time));
-  const time = shown.at(0)?.time ?? at.time;
-  const bucket = scene.heatmap && bucketAt(scene, scene.heatmap, at);
+  const shown = readings.slice(0, isPhone.value ? 3 : 8);
+  const heading = shown.at(0) ?? { time: stepAt(scene, at) };
+  const bucket = scene.heatmap && bucketAt(scene.heatmap, at);
   const marked = bucket ?? shown.at(0);
   return (
     <>
@@ -46,14 +46,14 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
         <div
           class="marker"
           style={{
-            translate: `${bucket ? x : xOf(shown[0].drawnAt)}px ${y(marked.height)}px`,
+            translate: `${bucket ? x : (xOf(shown[0].time) + xOf(shown[0].end ?? shown[0].time)) / 2}px ${y(marked.height)}px`,
             background: cssColor(bucket ? "--ink" : (shown[0].trace.color ?? colorOf(shown[0].trace.style))),
           }}
         />
       )}
       <div ref={tip} role="tooltip" class={at.isPinned ? "tooltip pinned" : "tooltip"}>
         <p class="muted">
-          {formatTime(time, utc)}
+          {timeTextOf(heading, scene, utc)}
           {at.isPinned && " · pinned"}
         </p>
         {bucket && (
@@ -62,7 +62,7 @@ export function Tooltip({ plotState: { scene, interval, utc }, box, isActive }: 
             <span>{bucket.count}</span>
           </div>
         )}
-        {shown.map((one) => readingRow(one, time, utc))}
+        {shown.map((one) => readingRow(one, heading.time, utc))}
         {readings.length > shown.length && <p class="muted">and {readings.length - shown.length} more</p>}
         {!marked && <p>No value</p>}
         {exemplar && <ExemplarDetails exemplar={exemplar} utc={utc} />}
@@ -93,7 +93,7 @@ function otherTime(time: number, heading: number, utc: boolean) {
   return text.startsWith(wallClock(heading, utc).slice(0, 10)) ? text.slice(11) : text;
 }
 
-const readingRow = ({ trace, time, text }: ReturnType<typeof readOut>, heading: number, utc: boolean) => (
+const readingRow = ({ trace, time, ...place }: Reading, heading: number, utc: boolean) => (
   <div class="row" key={trace.line.id}>
     <Swatch style={trace.style} color={trace.color} />
     <span class="grow">
@@ -109,6 +109,6 @@ const readingRow = ({ trace, time, text }: ReturnType<typeof readOut>, heading: 
       ))}
     </span>
     {time !== heading && <span class="muted">{otherTime(time, heading, utc)}</span>}
-    <span>{text}</span>
+    <span>{textOf({ trace, time, ...place })}</span>
   </div>
 );

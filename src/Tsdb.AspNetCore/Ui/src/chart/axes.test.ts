@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { series } from "../series/examples.test-data";
 import { hour } from "../text/duration";
 import { plain, type Unit } from "../text/numbers";
-import { describe, readingsAt, readOut } from "./cursor";
+import { describe, readingsAt, textOf } from "./cursor";
 import { lineScene, type StyledLine, withExemplars } from "./scene";
 import { timeLabels } from "./timeAxis";
 import { heightOf, ticksThatFit, type ValueAxis, valueAxis } from "./valueAxis";
@@ -36,20 +37,7 @@ test("time ticks show the date when it changes", () =>
 
 const grid = { start: 0, end: 1000, step: 1000 };
 const styled = (unit: Unit, max: number): StyledLine => ({
-  line: {
-    id: String(max),
-    position: 0,
-    labels: new Map(),
-    unit,
-    values: new Float64Array([0, max]),
-    min: 0,
-    max,
-    mean: max / 2,
-    last: max,
-    first: 0,
-    sum: max,
-    prominence: 1,
-  },
+  line: { ...series({}, 0, max), id: String(max), position: 0, unit, prominence: 1 },
   style: 0,
   title: new Map(),
 });
@@ -58,11 +46,23 @@ test.each([false, true])("each unit has its own axis, which agrees with the tool
   const lines = [styled({ of: "bytes" }, 4 * 1024 ** 3), styled(plain, 3), styled({ of: "seconds" }, 0.5)];
   const scene = lineScene(lines, grid, { ...automatic, stack });
   expect([scene.axis, ...scene.rightAxes].map((axis) => texts(axis).at(-1))).toEqual(["4 GiB", "3", "500 ms"]);
-  expect(readingsAt(scene, 1000).map(({ height, trace }) => `${readOut(scene, trace, 1000).text} at ${height}`)).toEqual([
+  expect(readingsAt(scene, { time: 1000, height: 0 }).map((reading) => `${textOf(reading)} at ${reading.height}`)).toEqual([
     "4 GiB at 1",
     "3 at 1",
     "500 ms at 1",
   ]);
+});
+
+test.each([
+  [false, [2, 3, 4]],
+  [true, [2, NaN, 4]],
+])("a stack of series with other times (bars: %s) has each at its own value", (hasBars, expected) => {
+  const at = (times: number[], ...values: number[]) => {
+    const own = styled(plain, values[0]);
+    return { ...own, hasBars, line: { ...own.line, times: Float64Array.from(times), values: Float64Array.from(values) } };
+  };
+  const { traces } = lineScene([at([0, 1000], 2, 4), at([500], 10)], grid, { ...automatic, stack: true });
+  expect([[...traces[0].tops], traces[1].tops[1] - (traces[1].bases?.[1] ?? 0), traces[1].tops[0]]).toEqual([expected, 10, NaN]);
 });
 
 test("an exemplar is placed at its value on an axis of its unit, otherwise at the bottom, and is read out with its labels", () => {

@@ -1,4 +1,4 @@
-import { indexAt, stepCount, timeAt } from "../series/grid";
+import { countUpTo, indexAt, stepCount, timeAt } from "../series/grid";
 import { clamp } from "../text/numbers";
 import { type Cursor, nearestTo, readingsAt } from "./cursor";
 import type { Scene } from "./scene";
@@ -7,16 +7,16 @@ import type { Scene } from "./scene";
 export function moveCursor(scene: Scene, from: Cursor | undefined, { key, shiftKey }: KeyboardEvent): Cursor | undefined {
   const at = from ?? { time: firstTimeWithValues(scene), height: 1 };
   const stride = shiftKey ? 10 : 1;
-  const moveBy = (steps: number) => moveInTime(scene, at, timeAt(scene.grid, clamp(indexAt(scene.grid, at.time) + steps, 0, stepCount(scene.grid) - 1)));
+  const moveBy = (points: number) => moveInTime(scene, at, points);
   switch (key) {
     case "ArrowLeft":
       return moveBy(-stride);
     case "ArrowRight":
       return moveBy(stride);
     case "Home":
-      return moveInTime(scene, at, scene.grid.start);
+      return moveBy(-Infinity);
     case "End":
-      return moveInTime(scene, at, scene.grid.end);
+      return moveBy(Infinity);
     case "ArrowUp":
       return moveVertically(scene, at, 1);
     case "ArrowDown":
@@ -29,16 +29,26 @@ export function moveCursor(scene: Scene, from: Cursor | undefined, { key, shiftK
 }
 
 function firstTimeWithValues({ grid, traces, heatmap }: Scene): number {
-  for (let i = 0; i < stepCount(grid); i++) {
-    if (heatmap?.columns[i].length || traces.some((trace) => !Number.isNaN(trace.tops[i]))) return timeAt(grid, i);
-  }
-  return grid.start;
+  const column =
+    heatmap &&
+    timeAt(
+      heatmap.grid,
+      heatmap.columns.findIndex((cells) => cells.length),
+    );
+  return clamp(column ?? Math.min(grid.end, ...traces.map(({ times }) => times[0])), grid.start, grid.end);
 }
 
-function moveInTime(scene: Scene, at: Cursor, time: number): Cursor {
-  const moved = { ...at, time: timeAt(scene.grid, indexAt(scene.grid, time)) };
-  const reading = nearestTo(scene, moved).at(0);
-  return { ...moved, height: reading?.height ?? at.height, lineId: at.lineId ?? reading?.trace.line.id };
+/** Moves along the columns of a heatmap, or the points of the selected line. */
+function moveInTime(scene: Scene, at: Cursor, points: number): Cursor {
+  const { grid, heatmap, traces } = scene;
+  if (heatmap) return { ...at, time: timeAt(heatmap.grid, clamp(indexAt(heatmap.grid, at.time) + points, 0, stepCount(heatmap.grid) - 1)) };
+
+  const { line } = traces.find(({ line }) => line.id === at.lineId) ?? nearestTo(scene, at).at(0)?.trace ?? traces.at(0) ?? {};
+  if (!line) return at;
+  const [first, last] = [countUpTo(line.ends ?? line.times, grid.start - Number(!line.ends)), countUpTo(line.times, grid.end) - 1];
+  const from = points < 0 ? countUpTo(line.times, at.time - 1) : countUpTo(line.times, at.time) - 1;
+  const moved = { ...at, time: Math.max(grid.start, line.times[clamp(from + points, first, last)] ?? at.time), lineId: line.id };
+  return { ...moved, height: nearestTo(scene, moved).at(0)?.height ?? at.height };
 }
 
 function moveVertically(scene: Scene, at: Cursor, direction: number): Cursor {
@@ -46,7 +56,7 @@ function moveVertically(scene: Scene, at: Cursor, direction: number): Cursor {
     const rows = scene.heatmap.bounds.length - 1;
     return { ...at, height: (clamp(Math.floor(at.height * rows) + direction, 0, rows - 1) + 0.5) / rows };
   }
-  const readings = readingsAt(scene, at.time);
+  const readings = readingsAt(scene, at);
   const current = nearestTo(scene, at).at(0)?.trace;
   const next = readings[readings.findIndex((reading) => reading.trace === current) + direction];
   return next ? { ...at, height: next.height, lineId: next.trace.line.id } : at;

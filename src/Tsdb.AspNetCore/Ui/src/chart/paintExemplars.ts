@@ -10,7 +10,7 @@ export function paintExemplars(surface: Surface, exemplars: PlacedExemplar[]) {
   context.lineWidth = ratio;
   context.setLineDash([]);
   for (const { time, height } of exemplars) {
-    const [x, y] = [surface.xAt(time), (1 - height) * surface.height];
+    const [x, y] = [surface.x(time), (1 - height) * surface.height];
     context.beginPath();
     context.moveTo(x, y - radius);
     context.lineTo(x + radius, y);

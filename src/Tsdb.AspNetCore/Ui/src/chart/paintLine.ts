@@ -36,7 +36,7 @@ function travelOf(ys: Float64Array, height: number): number {
 
 /** Paints a line with its gaps. An isolated sample is drawn as a dot, and a value beyond the axis as a triangle at the edge. */
 export function paintLine(surface: Surface, trace: Trace, widthPx: number, color = trace.color ?? colorOf(trace.style)) {
-  const { axis, tops, bases, style } = trace;
+  const { axis, times, tops, bases, gaps, style } = trace;
   const { context, ratio } = surface;
   context.strokeStyle = context.fillStyle = surface.color(color);
   context.lineWidth = widthPx * ratio;
@@ -44,49 +44,52 @@ export function paintLine(surface: Surface, trace: Trace, widthPx: number, color
   context.setLineDash(dashOf(style).map((length) => length * ratio));
   if (trace.slot) return paintBars(surface, trace, trace.slot);
   paintOverflows(surface, trace);
-  for (let from = surface.first; from <= surface.last; from++) {
+  const [first, last] = surface.visible(trace);
+  for (let from = first; from <= last; from++) {
     if (!Number.isFinite(surface.y(axis, tops[from]))) continue;
     let to = from;
-    while (to < surface.last && Number.isFinite(surface.y(axis, tops[to + 1]))) to++;
+    while (to < last && !gaps.has(to + 1) && Number.isFinite(surface.y(axis, tops[to + 1]))) to++;
     if (bases) paintArea(surface, trace, bases, from, to);
     if (to > from) paintRun(surface, trace, from, to);
 
     // A segment only a few pixels long is as hard to see as a single sample.
-    if (to === from || (to - from) * surface.stepPx < 4 * ratio) {
+    if (surface.x(times[to]) - surface.x(times[from]) < 4 * ratio) {
       context.beginPath();
-      context.arc(surface.x(to), surface.y(axis, tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);
+      context.arc(surface.x(times[to]), surface.y(axis, tops[to]), (widthPx + 1) * ratio, 0, 2 * Math.PI);
       context.fill();
     }
     from = to;
   }
 }
 
-/** The bars of a step are centered on its time, and leave a fifth of it free. */
-function paintBars(surface: Surface, { axis, tops, bases }: Trace, [from, to]: [number, number]) {
-  const { context, ratio, height } = surface;
-  const widthPx = 0.8 * surface.stepPx;
+/** The bars of a bin cover it, but for a tenth on either side. */
+function paintBars(surface: Surface, trace: Trace, [from, to]: [number, number]) {
+  const { context, ratio, width, height } = surface;
+  const { axis, times, ends = times, tops, bases } = trace;
   const yOf = (value: number) => clamp(surface.y(axis, value), 0, height);
-  for (let i = surface.first; i <= surface.last; i++) {
-    const [top, base] = [yOf(tops[i]), yOf(bases?.[i] ?? 0)];
+  const [first, last] = surface.visible(trace);
+  for (let i = first; i <= last; i++) {
+    const [left, right] = [times[i], ends[i]].map((time) => clamp(surface.x(time), 0, width));
+    const [top, base, widthPx] = [yOf(tops[i]), yOf(bases?.[i] ?? 0), 0.8 * (right - left)];
     const bottom = Number.isNaN(base) ? height : base; // a logarithmic axis has no 0
-    context.fillRect(surface.x(i) + (from - 0.5) * widthPx, top, Math.max(ratio, (to - from) * widthPx), bottom - top || (bases ? 0 : -ratio));
+    if (right > left) context.fillRect(left + (from + 0.125) * widthPx, top, Math.max(ratio, (to - from) * widthPx), bottom - top || (bases ? 0 : -ratio));
   }
 }
 
-function paintRun(surface: Surface, { axis, tops }: Trace, from: number, to: number) {
+function paintRun(surface: Surface, { axis, times, tops }: Trace, from: number, to: number) {
   const { context } = surface;
   context.beginPath();
-  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(axis, tops[i]));
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(times[i]), surface.y(axis, tops[i]));
   context.stroke();
 }
 
-function paintArea(surface: Surface, { axis, tops }: Trace, bases: Float64Array, from: number, to: number) {
+function paintArea(surface: Surface, { axis, times, tops }: Trace, bases: Float64Array, from: number, to: number) {
   const { context } = surface;
   context.beginPath();
-  for (let i = from; i <= to; i++) context.lineTo(surface.x(i), surface.y(axis, tops[i]));
+  for (let i = from; i <= to; i++) context.lineTo(surface.x(times[i]), surface.y(axis, tops[i]));
   for (let i = to; i >= from; i--) {
     const y = surface.y(axis, bases[i]);
-    context.lineTo(surface.x(i), Number.isNaN(y) ? surface.height : y);
+    context.lineTo(surface.x(times[i]), Number.isNaN(y) ? surface.height : y);
   }
   context.globalAlpha = 0.3;
   context.fill();
@@ -94,20 +97,22 @@ function paintArea(surface: Surface, { axis, tops }: Trace, bases: Float64Array,
 }
 
 /** A stack that exceeds its axis still shows its area. */
-function paintOverflows(surface: Surface, { axis, tops, bases }: Trace) {
+function paintOverflows(surface: Surface, trace: Trace) {
+  const { axis, times, tops, bases } = trace;
+  const [first, last] = surface.visible(trace);
   let nextX = -Infinity;
-  for (let i = surface.first; i <= surface.last; i++) {
+  for (let i = first; i <= last; i++) {
     const y = surface.y(axis, tops[i]);
     const isBeyond = Math.abs(tops[i]) === Infinity || (!bases && (y < -1 || y > surface.height + 1));
-    if (!isBeyond || surface.x(i) < nextX) continue;
-    paintTriangle(surface, i, y < 0);
-    nextX = surface.x(i) + 10 * surface.ratio;
+    if (!isBeyond || surface.x(times[i]) < nextX) continue;
+    paintTriangle(surface, times[i], y < 0);
+    nextX = surface.x(times[i]) + 10 * surface.ratio;
   }
 }
 
-function paintTriangle(surface: Surface, index: number, isAbove: boolean) {
+function paintTriangle(surface: Surface, time: number, isAbove: boolean) {
   const { context, ratio } = surface;
-  const [x, tip, size] = [surface.x(index), isAbove ? 0 : surface.height, (isAbove ? 6 : -6) * ratio];
+  const [x, tip, size] = [surface.x(time), isAbove ? 0 : surface.height, (isAbove ? 6 : -6) * ratio];
   context.beginPath();
   context.moveTo(x, tip);
   context.lineTo(x - size / 2, tip + size);

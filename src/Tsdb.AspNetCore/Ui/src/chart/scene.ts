@@ -1,8 +1,9 @@
 import type { Labels } from "../promql/labels";
 import type { Exemplar } from "../series/exemplars";
-import { type Grid, stepCount } from "../series/grid";
+import { countUpTo, type Grid } from "../series/grid";
 import type { Heatmap } from "../series/heatmap";
 import type { Line } from "../series/lines";
+import type { Points } from "../series/response";
 import { gray } from "../series/styles";
 import { clamp, isSameUnit, plain, type Unit } from "../text/numbers";
 import { type AxisOptions, boundsAxis, heightOf, type ValueAxis, valueAxis } from "./valueAxis";
@@ -23,16 +24,15 @@ export interface StyledLine {
   limits?: Partial<AxisOptions>;
   /** Horizontal lines on its axis. */
   marks?: { value: number; color: string }[];
-  /** @param value That of a sample, which is not scaled as `line.values` may be. */
-  textAt?: (index: number, value?: number) => string;
+  textAt?: (index: number) => string;
 }
 
-/** A line with its plotted values. When stacked, its area extends down to `bases`. */
-export interface Trace extends StyledLine {
+/** A line with its plotted values. When stacked, it has the times of its stack, and its area extends down to `bases`. */
+export interface Trace extends StyledLine, Omit<Points, "values"> {
   tops: Float64Array;
   bases?: Float64Array;
   axis: ValueAxis;
-  /** Defined for bars: the part of each step that they fill, as fractions. */
+  /** Defined for bars: the part of each bin that they fill, as fractions. */
   slot?: [from: number, to: number];
 }
 
@@ -78,11 +78,11 @@ export function lineScene(lines: StyledLine[], grid: Grid, options: LineOptions)
     .sort((a, b) => Number(Boolean(a.isRight)) - Number(Boolean(b.isRight)))
     .map((first, i) => {
       const members = lines.filter((styled) => shareAxis(first, styled));
-      if (isShare(first)) return onAxis(members, { of: "ratio" }, grid, { ...options, min: NaN, max: NaN });
+      if (isShare(first)) return onAxis(members, { of: "ratio" }, { ...options, min: NaN, max: NaN });
       const limit = (end: "min" | "max") => members.map(({ limits }) => limits?.[end]).find(Number.isFinite) ?? (i || first.isRight ? NaN : options[end]);
-      return onAxis(members, first.line.unit, grid, { ...options, min: limit("min"), max: limit("max"), log: first.limits?.log ?? options.log });
+      return onAxis(members, first.line.unit, { ...options, min: limit("min"), max: limit("max"), log: first.limits?.log ?? options.log });
     });
-  const [axis = onAxis([], plain, grid, options).axis, ...rightAxes] = groups.map((group) => group.axis);
+  const [axis = onAxis([], plain, options).axis, ...rightAxes] = groups.map((group) => group.axis);
   return {
     grid,
     axis,
@@ -118,10 +118,13 @@ export function withExemplars(scene: Scene, exemplars: Exemplar[]): Scene {
   return { ...scene, exemplars: visible.map((exemplar) => ({ ...exemplar, height: clamp(heightFor(exemplar) || 0, 0, 1) })) };
 }
 
-function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOptions) {
-  const plotted = lines.map((styled) => ({ ...styled, tops: styled.isNegative ? styled.line.values.map((value) => -value) : styled.line.values }));
+function onAxis(lines: StyledLine[], unit: Unit, options: LineOptions) {
+  const plotted = lines.map((styled) => {
+    const { times, ends, gaps, values } = styled.line;
+    return { ...styled, times, ends, gaps, tops: styled.isNegative ? values.map((value) => -value) : values };
+  });
   const traces = [...Map.groupBy(plotted, (styled) => JSON.stringify(stackOf(styled, options))).values()].flatMap((members): Plotted[] =>
-    stackOf(members[0], options) === false ? members : stacked(members, stepCount(grid), options.normalize),
+    stackOf(members[0], options) === false ? members : stacked(members, options.normalize),
   );
   let minValue = Infinity;
   let maxValue = -Infinity;
@@ -136,13 +139,30 @@ function onAxis(lines: StyledLine[], unit: Unit, grid: Grid, options: LineOption
   return { axis, traces: traces.map((trace): Trace => ({ ...trace, axis })) };
 }
 
+/** Gives a line more times. Between its connected points it is straight, and a bar is only in its own bin. */
+function onTimes(own: Plotted, times: Float64Array): Plotted {
+  if (own.times.length === times.length) return own;
+  const [tops, ends] = [new Float64Array(times.length).fill(NaN), times.slice()];
+  let next = 0;
+  for (const [i, time] of times.entries()) {
+    while (own.times[next] < time) next++;
+    if (own.times[next] === time) [tops[i], ends[i]] = [own.tops[next], own.ends?.[next] ?? time];
+    else if (!own.hasBars && !own.gaps.has(next))
+      tops[i] = own.tops[next] + ((own.tops[next - 1] - own.tops[next]) * (own.times[next] - time)) / (own.times[next] - own.times[next - 1]);
+  }
+  return { ...own, times, tops, ends, gaps: new Set([...own.gaps].map((gap) => countUpTo(times, own.times[gap]) - 1)) };
+}
+
 /** Negative values stack downward. Gray lines come last, so that the colored areas are adjacent. */
-function stacked(lines: Plotted[], steps: number, normalize: boolean | undefined): Plotted[] {
-  const [above, below] = [new Float64Array(steps), new Float64Array(steps)];
+function stacked(lines: Plotted[], normalize: boolean | undefined): Plotted[] {
+  const distinct = new Set<number>();
+  for (const own of new Set(lines.map(({ times }) => times))) for (const time of own) distinct.add(time);
+  const times = Float64Array.from(distinct).sort();
+  const [above, below] = [new Float64Array(times.length), new Float64Array(times.length)];
   const traces = lines
     .toSorted((a, b) => Number(a.style === gray) - Number(b.style === gray))
-    .map((styled) => {
-      const bases = new Float64Array(steps);
+    .map((own) => {
+      const [styled, bases] = [onTimes(own, times), new Float64Array(times.length)];
       const tops = styled.tops.map((value, i) => {
         const totals = value < 0 || (value === 0 && styled.isNegative) ? below : above;
         bases[i] = totals[i];

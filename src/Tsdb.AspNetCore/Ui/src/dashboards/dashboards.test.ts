@@ -6,7 +6,7 @@ import { createLimiter } from "./createLimiter";
 import { keyOf, moved, visiblePanels, withNewKey } from "./layout";
 import { namesOf } from "./legends";
 import { withUnit } from "./units";
-import { type Bindings, bind, interpolateQuery, interpolateText } from "./variables";
+import { type Bindings, bind, interpolateText, variablesFor } from "./variables";
 
 const bindings: Bindings = new Map([
   ["host", { values: ["a.b", "c"], isLiteral: true }],
@@ -15,18 +15,6 @@ const bindings: Bindings = new Map([
   ["every", { values: [], pattern: ".+", isLiteral: true }],
   ["window", { values: ["5m"], isLiteral: false }],
 ]);
-const braced = (name: string) => `$\{${name}}`;
-
-test.each([
-  ['up{h=~"$host"}', 'up{h=~"(a\\\\.b|c)"}'],
-  [`up{h !~ "${braced("host:pipe")}:9100"}`, 'up{h !~ "(a.b|c):9100"}'],
-  ['up{h="[[odd]]"}', `up{h="x\\"}'\\\\$&"}`],
-  ['up{h="$host", i != "$every.x", j="$window"}', 'up{h=~"(?:(a\\\\.b|c))", i !~"(?:.+)\\\\.x", j="5m"}'],
-  ["x # it's $window\n{h='$odd'}", `x # it's 5m\n{h='x\\"}\\'\\\\$&'}`],
-  ["up{h='$odd'}", `up{h='x\\"}\\'\\\\$&'}`],
-  ['rate(io{d=~"$disks",e=~"$every"}[$window]) != 0', 'rate(io{d=~"sd[a-z]",e=~".+"}[5m]) != 0'],
-  ['label_replace(x[$__range], "a", "$1", "$hostname")', 'label_replace(x[$__range], "a", "$1", "$hostname")'],
-])("%s becomes %s", (query, expected) => expect(interpolateQuery(query, bindings)).toBe(expected));
 
 test("titles list the values", () => expect(interpolateText("$host of $every", bindings)).toBe("a.b, c of All"));
 
@@ -39,11 +27,11 @@ test("options are requested only for a variable whose selection needs them", asy
   ];
   const requested: string[] = [];
   const bound = await bind(variables, Object.entries({ chosen: "x", union: allValues }), async ({ name, match = "" }, before) => {
-    requested.push(name + interpolateQuery(match, before));
+    requested.push(name + interpolateText(match, before));
     return { options: ["1.0", "2"], isTruncated: false };
   });
   expect(requested).toEqual(['firstup{a="x"}', "union"]);
-  expect(interpolateQuery('{b=~"$pattern",c="$first",d=~"$union"}', bound)).toBe('{b=~".*",c="1.0",d=~"(1\\\\.0|2)"}');
+  expect(variablesFor(["$pattern $first $union"], bound).map(({ values, pattern }) => pattern ?? values.join())).toEqual([".*", "1.0", "1.0,2"]);
 });
 
 test("fixed values are text, but a constant may be a pattern", async () => {
@@ -53,7 +41,17 @@ test("fixed values are text, but a constant may be a pattern", async () => {
     { name: "constant", values: ["sd[a-z]"] },
   ];
   const bound = await bind(variables, [], async ({ values = [] }) => ({ options: values, isTruncated: false }));
-  expect(interpolateQuery("{a=~`$one`,b=~`$all`,c=~`$constant`}", bound)).toBe("{a=~`web \\(eu\\)`,b=~`(a\\.b|\\[x\\])`,c=~`sd[a-z]`}");
+  expect(variablesFor(["$one $all $constant"], bound).map(({ isLiteral }) => isLiteral)).toEqual([true, true, false]);
+});
+
+test("for an alert, All is the source of the options, with the variables that it needs", async () => {
+  const variables: Variable[] = [
+    { name: "site", label: "site" },
+    { name: "host", label: "host", match: 'up{site="$site"}', multiple: true },
+  ];
+  const bound = await bind(variables, [], async () => ({ options: ["a"], isTruncated: false }));
+  expect(variablesFor(["$host"], bound)).toMatchObject([{ name: "host", values: ["a"] }]);
+  expect(variablesFor(["$host"], bound, true)).toMatchObject([{ values: ["a"] }, { values: [], options: { label: "host" } }]);
 });
 
 test("a dependent variable drops a default that is not offered", async () => {

@@ -1,36 +1,10 @@
 import { expect, test } from "vitest";
 import type { Panel } from "../api/dashboards";
-import { seriesOf } from "../influxql/tables";
+import { series } from "../series/examples.test-data";
 import { aliasOf } from "./aliases";
 import { withNewKey } from "./layout";
 import { copiesOf } from "./repeats";
-import { type Bindings, bind, filtered, interpolateQuery, interpolateText } from "./variables";
-
-const bindings: Bindings = new Map([
-  ["host", { values: ["a.b"], isLiteral: true }],
-  ["path", { values: ["/", "C:\\"], isLiteral: true, isMultiple: true }],
-  ["odd", { values: [`x'"\\`], isLiteral: true }],
-  ["free", { values: ["/dev/sd[a-z]"], isLiteral: false }],
-  ["every", { values: [], pattern: ".+", isLiteral: true }],
-  ["window", { values: ["5m"], isLiteral: false }],
-]);
-
-test.each([
-  ["host =~ /$host$/ AND path !~ /^$path$/AND $timeFilter", String.raw`host =~ /a\.b$/ AND path !~ /^(\/|C:\\)$/AND $timeFilter`],
-  [`"$odd" = '[[odd]]'`, String.raw`"x'\"\\" = 'x\'"\\'`],
-  ["d =~ /$free|$every/ AND a / $window / 2 > 1", String.raw`d =~ /\/dev\/sd[a-z]|.+/ AND a / 5m / 2 > 1`],
-  ["path ='$path' OR e <>'$every'", String.raw`path =~ /^(?:(\/|C:\\))$/ OR e !~ /^(?:.+)$/`],
-  [`h =~ /$\{host:raw}/ -- it's\nGROUP BY $\{path:doublequote}`, 'h =~ /a.b/ -- it\'s\nGROUP BY "/","C:\\\\"'],
-])("WHERE %s becomes %s", (condition, expected) =>
-  expect(interpolateQuery(`SELECT v FROM /^$host/ WHERE ${condition}`, bindings)).toBe(`SELECT v FROM /^a\\.b/ WHERE ${expected}`),
-);
-
-test.each([
-  ["/cpu[0-9]/", ["cpu0", "cpu10"]],
-  ["cpu[0-9]", ["cpu0"]],
-  ["/CPU-(.+)/i", ["total"]],
-  ["/(?<text>u)(?<value>\\d+)/", ["0", "10"]],
-])("the options of %s are %s", (regex, expected) => expect(filtered(["cpu0", "cpu10", "cpu-total"], regex)).toEqual(expected));
+import { bind, interpolateText } from "./variables";
 
 test.each([
   ["", "a.b.mean {host: h, my tag: t}"],
@@ -38,7 +12,7 @@ test.each([
   ["[[tag_my tag]] [[col]]s $1 {{host}} $tag_missing", "t means b h $tag_missing"],
 ])("the alias %s names a series %s", (alias, expected) => {
   const tags = new Map(Object.entries({ host: "h", "my tag": "t" }));
-  expect(aliasOf(seriesOf({ statement: 0, name: "a.b", tags, columns: ["time", "mean"], rows: [[0, 1]] })[0], alias)).toBe(expected);
+  expect(aliasOf({ ...series({ host: "h" }), source: { measurement: "a.b", column: "mean", tags } }, alias)).toBe(expected);
 });
 
 test("sections and panels are repeated for each value, also where all is a pattern", async () => {

@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import type { Panel, ValueOptions } from "../api/dashboards";
 import { lineScene } from "../chart/scene";
 import { toLabels } from "../promql/labels";
+import { series } from "../series/examples.test-data";
 import type { Line } from "../series/lines";
-import { summarize } from "../series/thinning";
 import { plain } from "../text/numbers";
 import { checkedOptions } from "./checkedOptions";
 import { themedColor } from "./colors";
@@ -11,12 +11,15 @@ import { distinctNames, namesOf } from "./legends";
 import { fieldResolver, invalidPatterns, withoutQuery } from "./overrides";
 import { numberedColumn, rowsOf } from "./rows";
 import { traceOf } from "./traces";
-import { displayOf, displayOfLabel, gaugeRange, reduced } from "./values";
+import { displayOf, displayOfLabel, gaugeRange } from "./values";
 
-function line(position: number, labels: Record<string, string>, ...values: number[]): Line {
-  const array = Float64Array.from(values);
-  return { id: "", position, labels: toLabels(labels), unit: plain, values: array, prominence: 1, ...summarize(array) };
-}
+const line = (position: number, labels: Record<string, string>, ...values: number[]): Line => ({
+  ...series(labels, ...values),
+  id: "",
+  position,
+  unit: plain,
+  prominence: 1,
+});
 
 const graph = (options: Partial<Panel>): Panel => ({ type: "timeseries", title: "Title", ...options });
 
@@ -91,12 +94,9 @@ test.each<[number, ValueOptions, string, string?]>([
 test("an empty label is not the number 0", () => expect(["0", ""].map((label) => displayOfLabel(label, load).text)).toEqual(["Idle", ""]));
 
 test("a gauge covers 100 %, or its values and thresholds", () => {
-  expect([gaugeRange(load, [3]), gaugeRange({ ...load, unit: "bytes" }, [3, NaN]), gaugeRange({}, [-2, 5])].join(" ")).toBe("0,100 0,80 -2,5");
-});
-
-test("reductions skip gaps", () => {
-  const gappy = line(0, {}, NaN, 5, 9, NaN, 2);
-  expect((["first", "sum", "difference", "range"] as const).map((reduction) => reduced(gappy, reduction))).toEqual([5, 16, -3, 7]);
+  expect([gaugeRange(load, [3]), gaugeRange({ ...load, unit: "bytes" }, [3, NaN]), gaugeRange({}, [-2, 5]), gaugeRange({}, [21])].join(" ")).toBe(
+    "0,100 0,80 -2,5 0,50",
+  );
 });
 
 const table = (lines: Line[], keys?: string[]) => rowsOf(lines, keys).map((row) => [...row.labels.values(), ...row.lines.map(({ last }) => last)].join(" "));

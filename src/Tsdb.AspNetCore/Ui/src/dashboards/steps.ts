@@ -36,12 +36,3 @@ export function panelStep({ type, steps, interval, language, queries = [] }: Pan
   // Unlike in Grafana, a short range still shows samples that are more frequent.
   return Math.max(step, Math.min(scrapeInterval, stepFor(range, widthPx - axesPx)));
 }
-
-/** True if the values grow with the step, so that they cannot be read without it. */
-export const addsUpSteps = ({ language, queries = [] }: Panel) =>
-  queries.some(({ query }) => {
-    if (language) return /\$__(dateBin|interval\b)/.test(query) && /(select|,)\s*(sum|count)\s*\([^/]*?\bfrom\b/i.test(query);
-    return isInfluxQL(query)
-      ? /select\s+(sum|count)\s*\([^/]*?\bfrom\b.*\btime\s*\(\s*\$\{?(__)?interval\b/is.test(query)
-      : /\b(increase|(sum|count)_over_time)\s*\([^[]*\[\$\{?__interval\}?\][^/]*$/.test(query);
-  });

@@ -27,6 +27,6 @@ export function traceOf(raw: Line, field: Field, panel: Panel, utc: boolean): Om
       value: limit(from),
       color: themedColor(color),
     })),
-    textAt: (index, value) => displayOf(value ?? raw.values[index], field, raw.unit, utc, 6).text,
+    textAt: (index) => displayOf(raw.values[index], field, raw.unit, utc, 6).text,
   };
 }

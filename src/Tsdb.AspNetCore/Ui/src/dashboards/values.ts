@@ -1,18 +1,12 @@
-import type { Reduction, ValueMapping, ValueOptions } from "../api/dashboards";
+import type { ValueMapping, ValueOptions } from "../api/dashboards";
 import type { Line } from "../series/lines";
-import { formatValue, type Unit } from "../text/numbers";
+import { formatValue, roundStep, type Unit } from "../text/numbers";
 import { formatTime, latest } from "../text/time";
 import { factorOf, unitOf } from "./units";
 
 export interface Display {
   text: string;
   color?: string;
-}
-
-export function reduced(line: Line, reduction: Reduction | undefined): number {
-  if (reduction === "difference") return line.last - line.first;
-  if (reduction === "range") return line.max - line.min;
-  return line[reduction ?? "last"];
 }
 
 function mappingOf(value: number | string, mappings: ValueMapping[] = []): ValueMapping | undefined {
@@ -40,14 +34,18 @@ export function displayOfLabel(value: string, { mappings }: ValueOptions): Displ
 }
 
 /** The value of a line in a stat, a gauge or a table. */
-export const displayOfLine = (line: Line, reduction: Reduction | undefined, options: ValueOptions, utc: boolean) =>
-  line.text === undefined ? displayOf(reduced(line, reduction), options, line.unit, utc) : displayOfLabel(line.text, options);
+export const displayOfLine = (line: Line, options: ValueOptions, utc: boolean) =>
+  line.text === undefined ? displayOf(line.reduced, options, line.unit, utc) : displayOfLabel(line.text, options);
 
 /** The ends of a gauge. By default it covers 0 to 100 %, or else 0, its thresholds, and all `values` of its panel. */
 export function gaugeRange({ min, max, unit, scale = 1, thresholds = [] }: ValueOptions, values: number[]): [low: number, high: number] {
   const covered = [0, ...values.filter(Number.isFinite)];
   const full = unit === "percent" ? 100 : unit === "ratio" ? 1 : undefined;
   const low = min ?? Math.min(...covered);
-  const high = max ?? (full ? full / scale : Math.max(...covered, ...thresholds.map(({ from = 0 }) => from)));
+  const largest = Math.max(...covered, ...thresholds.map(({ from = 0 }) => from));
+
+  // A single value is not its own maximum, or its gauge would always be full.
+  const isAlone = values.length === 1 && largest > 0 && largest === values[0];
+  const high = max ?? (full ? full / scale : isAlone ? roundStep(1.1 * largest) : largest);
   return [low, high > low ? high : low + 1];
 }

@@ -11,12 +11,19 @@ export interface RowPage {
   /** The tags and then one field, to list only the rows that have that field. Empty for all columns. */
   columns: string[];
   filter: TagFilter;
+  /** The time of its first row, unless it is the first page. */
+  upTo?: string;
+  /** The rows of that time that earlier pages have. */
   offset: number;
 }
 
 export const firstPageOf = (table: string): RowPage => ({ table, columns: [], filter: [], offset: 0 });
 
-export const pageClauses = (offset: number) => `ORDER BY time DESC LIMIT ${pageSize}${offset ? ` OFFSET ${offset}` : ""}`;
+export const pageClauses = (offset: number, upTo?: string) =>
+  `${upTo ? `AND time <= '${upTo}' ` : ""}ORDER BY time DESC LIMIT ${pageSize}${offset ? ` OFFSET ${offset}` : ""}`;
+
+/** Returns the query of all pages. */
+export const withoutPaging = (query: string) => query.replace(/(?:AND time <= '[^']*' )?(ORDER BY time DESC) LIMIT \d+( OFFSET \d+)?$/, "$1");
 
 export const isPaged = (query: string) => query.replace(/ OFFSET \d+$/, "").endsWith(pageClauses(0));
 
@@ -33,9 +40,9 @@ export function fieldQuery(measurement: string, field: string, isNumeric: boolea
 export const readingsQuery = (measurement: string, field: string, tags: string[]) =>
   `SELECT ${identifier(field)} FROM ${identifier(measurement)} WHERE $timeFilter${tags.length ? ` GROUP BY ${tags.map(identifier).join(", ")}` : ""}`;
 
-export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
+export function rowsQuery({ table, columns, filter, upTo, offset }: RowPage): string {
   const conditions = [...filter.map(([tag, value]) => `${identifier(tag)} = ${literal(value)}`), "$timeFilter"];
-  return `SELECT ${columns.map(identifier).join(", ") || "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset)}`;
+  return `SELECT ${columns.map(identifier).join(", ") || "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset, upTo)}`;
 }
 
 export const isNumericType = (type: string) => type !== "string" && type !== "boolean";

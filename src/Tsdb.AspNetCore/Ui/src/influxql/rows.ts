@@ -7,11 +7,11 @@ export interface RowColumn {
   name: string;
   /** The query of a field. The time, the measurement and the tags belong to all queries. */
   position?: number;
-  /** Defined for SQL. */
+  /** Defined for SQL, and for the time. */
   type?: string;
 }
 
-export const timeKey = "time";
+const timeKey = "time";
 
 /** True if a result is more than one value per series, as those of SHOW and of raw rows are. */
 export const hasRows = (responses: TargetResponse[]) =>
@@ -20,7 +20,7 @@ export const hasRows = (responses: TargetResponse[]) =>
 /** The rows of several SQL queries follow each other, in the same columns where their names and types agree. */
 function columnAt(table: Table, index: number, position: number): RowColumn {
   const [name, type] = [table.columns[index], table.types?.[index]];
-  return index === 0 && hasTime(table) ? { key: timeKey, name: "Time" } : { key: `${type ?? position} ${name}`, name, position, type };
+  return index === 0 && hasTime(table) ? { key: timeKey, name: "Time", type: "timestamp" } : { key: `${type ?? position} ${name}`, name, position, type };
 }
 
 /** Returns the rows of several results as one table. Rows of different queries are joined if they have the same time and tags. */
@@ -36,7 +36,7 @@ export function mergedRows(responses: TargetResponse[]): { columns: RowColumn[];
       const shared = sharedCells(table, namesDiffer).map(([name, value]): [string, Cell] => [declared({ key: `tag ${name}`, name }), value]);
       const series = labelsText(table.tags) + (namesDiffer ? table.name : "");
       for (const cells of table.rows) {
-        const identity = series + (hasTime(table) ? cells[0] : `query ${position}`);
+        const identity = series + (hasTime(table) ? String(cells[0]).replace(/^[^.]{19}(\.\d+)?.*/, `${Date.parse(String(cells[0]))}$1`) : `query ${position}`);
         occurrences.set(identity, (occurrences.get(identity) ?? 0) + 1);
         const id = `${identity} ${occurrences.get(identity)}`;
         const row = rows.get(id) ?? new Map(shared);

@@ -56,3 +56,24 @@ export function measurementsOf(query: string): string[] {
     return [];
   });
 }
+
+/** Overwrites quoted texts and comments, so that a search finds only syntax, at its original position. */
+export function masked(query: string): string {
+  const fillers: Record<string, string> = { comment: " ", name: "_", string: "'", regex: "/" };
+  return tokensOf(query)
+    .map(({ kind, text }) => fillers[kind]?.repeat(text.length) ?? text)
+    .join("");
+}
+
+/** Splits a part of a statement at the commas outside parentheses. */
+export function itemsOf(query: string, syntax: string, span: [number, number] | undefined): string[] {
+  if (!span) return [];
+  const items = [" "];
+  let depth = 0;
+  for (let i = span[0]; i < span[1]; i++) {
+    depth += Number(syntax[i] === "(") - Number(syntax[i] === ")");
+    if (syntax[i] === "," && !depth) items.push(" ");
+    else items[items.length - 1] += query[i];
+  }
+  return items;
+}

@@ -1,5 +1,5 @@
 import { serverUrl } from "../api/client";
-import { access } from "../api/status";
+import { access, ownDatabase } from "../api/status";
 
 export interface Client {
   name: string;
@@ -17,27 +17,31 @@ const vmagentSeries = "scrape_response_size_bytes";
 
 const lines = (...all: (string | false)[]) => all.filter((line) => line !== false).join("\n");
 
-/** The credentials and tenant that a client must send. */
+/** The credentials, tenant and database that a client must send. */
 function clientRequirements() {
   const { name = null, tenant = "default" } = access.value ?? {};
-  return { token: name !== null, tenant: tenant !== "default" && tenant };
+  const db = ownDatabase();
+  return { token: name !== null, tenant: tenant !== "default" && tenant, db, inDatabase: db ? `?db=${encodeURIComponent(db)}` : "" };
 }
 
+const inShell = (word: string) => (word.includes("?") ? `'${word.replaceAll("'", "%27")}'` : word);
+
 export function curlLine(): string {
-  const { token, tenant } = clientRequirements();
+  const { token, tenant, inDatabase } = clientRequirements();
   const headers = (token ? " -H 'Authorization: Bearer TOKEN'" : "") + (tenant ? ` -H 'X-Scope-OrgID: ${tenant}'` : "");
-  return `curl ${serverUrl}/write${headers} --data-binary 'weather,city=Berlin temperature=21.5'`;
+  return `curl ${inShell(`${serverUrl}/write${inDatabase}`)}${headers} --data-binary 'weather,city=Berlin temperature=21.5'`;
 }
 
 /** Returns the configuration snippets for each client, for this server and tenant. */
 export function clients(): Record<string, Client> {
-  const { token, tenant } = clientRequirements();
+  const { token, tenant, db, inDatabase } = clientRequirements();
   const command = (...parts: (string | false)[]) => parts.filter(Boolean).join(" \\\n  ");
   const vmagentFlags = [
-    `-remoteWrite.url=${serverUrl}/api/v1/write`,
+    inShell(`-remoteWrite.url=${serverUrl}/api/v1/write${inDatabase}`),
     token && "-remoteWrite.bearerToken=TOKEN",
     tenant && `-remoteWrite.headers=X-Scope-OrgID:${tenant}`,
   ];
+  const connection = [`Endpoint=${serverUrl}`, token && "Token=TOKEN", tenant && `Tenant=${tenant}`, db && `Database=${db}`];
   const otlpHeaders = [token && "Authorization=Bearer TOKEN", tenant && `X-Scope-OrgID=${tenant}`].filter(Boolean).join(",");
   return {
     curl: {
@@ -55,12 +59,12 @@ export function clients(): Record<string, Client> {
           "",
           "[[outputs.influxdb_v2]]",
           `  urls = ["${serverUrl}"]`,
-          '  bucket = "telegraf"',
+          `  bucket = ${JSON.stringify(db ?? "telegraf")}`,
           token && '  token = "TOKEN"',
           tenant && `  http_headers = { "X-Scope-OrgID" = "${tenant}" }`,
         ),
       },
-      selectors: ['{db="telegraf"}', "cpu_usage_idle"],
+      selectors: [`{db=${JSON.stringify(db ?? "telegraf")}}`, "cpu_usage_idle"],
     },
     prometheus: {
       name: "Prometheus",
@@ -68,7 +72,7 @@ export function clients(): Record<string, Client> {
       snippets: {
         "prometheus.yml": lines(
           "remote_write:",
-          `  - url: ${serverUrl}/api/v1/write`,
+          `  - url: ${serverUrl}/api/v1/write${inDatabase}`,
           "    send_native_histograms: true",
           token && "    authorization: { credentials: TOKEN }",
           tenant && `    headers: { X-Scope-OrgID: "${tenant}" }`,
@@ -98,7 +102,7 @@ export function clients(): Record<string, Client> {
         "Program.cs": lines(
           "using Tsdb.Client;",
           "",
-          `await using var db = new TsdbClient("Endpoint=${serverUrl}${token ? ";Token=TOKEN" : ""}${tenant ? `;Tenant=${tenant}` : ""}");`,
+          `await using var db = new TsdbClient(${JSON.stringify(connection.filter(Boolean).join(";"))});`,
           'db.Write("temperature", 21.5, ("room", "kitchen"));',
           "await db.SyncAsync();",
         ),
@@ -119,7 +123,7 @@ export function clients(): Record<string, Client> {
           '    .AddMeter("System.Runtime")',
           "    .AddOtlpExporter(otlp =>",
           "    {",
-          `        otlp.Endpoint = new Uri("${serverUrl}/v1/metrics");`,
+          `        otlp.Endpoint = new Uri("${serverUrl}/v1/metrics${inDatabase}");`,
           "        otlp.Protocol = OtlpExportProtocol.HttpProtobuf;",
           otlpHeaders !== "" && `        otlp.Headers = "${otlpHeaders}";`,
           "    })",
@@ -135,7 +139,7 @@ export function clients(): Record<string, Client> {
         "Settings › Devices & services › Add integration › InfluxDB, version 2": lines(
           `URL           ${serverUrl}`,
           "Organization  home",
-          "Bucket        home",
+          `Bucket        ${db ?? "home"}`,
           `Token         ${token || tenant ? "TOKEN" : "none"}`,
         ),
         "configuration.yaml, to name metrics by entity instead of by unit": lines("influxdb:", "  measurement_attr: entity_id"),

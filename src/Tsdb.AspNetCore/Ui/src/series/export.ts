@@ -6,11 +6,11 @@ import { exactSamples, type TargetResponse } from "./response";
 
 export function field(text: string): string {
   // Spreadsheets execute text that looks like a formula, and labels are untrusted. An import removes one apostrophe again.
-  const escaped = /^'*[=+\-@\t\r]/.test(text) ? `'${text}` : text;
+  const escaped = /^'*[=+\-@\t\r]/.test(text) && !/^-\d+(\.\d+)?(e[+-]?\d+)?$/.test(text) ? `'${text}` : text;
   return /[",\r\n]|^ |[ \t]$/.test(escaped) ? `"${escaped.replaceAll('"', '""')}"` : escaped;
 }
 
-const valueField = (text: string) => (/^([+-]Inf|-\d+(\.\d+)?(e[+-]\d+)?)$/.test(text) ? text : field(text));
+const valueField = (text: string) => (/^[+-]Inf$/.test(text) ? text : field(text));
 
 /** Yields CSV with one row per sample and one column per label, one series at a time. */
 export function* toCsv(responses: TargetResponse[]): Generator<string> {
@@ -32,13 +32,13 @@ export function* toJson(responses: TargetResponse[]): Generator<string> {
   let separator = "\n";
   yield "[";
   for (const { query, series } of responses) {
-    for (const { labels, times, values, histograms, texts } of series) {
+    for (const { labels, times, values, histograms, text } of series) {
       yield separator +
         JSON.stringify({
           query,
           metric: Object.fromEntries(labels),
-          values: Array.from(times, (time, i) => [time / second, texts?.[i] ?? exactValue(values[i])]),
-          histograms: histograms.length ? histograms.map(([time, histogram]) => [time / second, histogram]) : undefined,
+          values: [...times].flatMap((time, i) => (histograms.has(i) ? [] : [[time / second, text ?? exactValue(values[i])]])),
+          histograms: histograms.size ? Array.from(histograms, ([i, histogram]) => [times[i] / second, histogram]) : undefined,
         });
       separator = ",\n";
     }

@@ -7,15 +7,10 @@ export interface Interval {
   end: number;
 }
 
-/** A time range, and the steps at which it is drawn. A statement reads the rows from `start` until before `end`, whatever the steps are. */
+/** A time range, which excludes its end, and the step at which it is drawn. */
 export interface Grid extends Interval {
   step: number;
-  /** The times of the steps, ascending and not empty. By default they are `step` apart, from `start` to `end` inclusive. */
-  times?: number[];
 }
-
-/** Far more than the server evaluates. */
-const maxListedSteps = 100_000;
 
 const steps = [
   ...[1, 2, 5, 10, 20, 50, 100, 200, 500],
@@ -27,36 +22,23 @@ const steps = [
 /** Returns a round step that yields about one point per 2 pixels. */
 export const stepFor = (range: number, widthPx: number) => steps.find((step) => step >= range / clamp(widthPx / 2, 120, 1000)) ?? 365 * day;
 
-/** The last time at which PromQL is evaluated: a rate would dip in the future. A range that has not begun is left as it is, since it can only hold forecasts. */
-export const lastTimeOf = ({ start, end }: Interval, now = Date.now()) => (start < now ? Math.min(end, now) : end);
+export const gridFor = ({ range, end = Date.now() }: Period, step: number): Grid => ({ start: end - range, end, step });
 
-/**
- * Returns exactly the period, with steps at the multiples of `step`, so that lines do not jitter on refresh and the server can reuse its results.
- * @param reachesEnd True to add a shorter last step, which shows the newest sample. Its window overlaps that of the step before.
- */
-export function gridFor({ range, end: fixedEnd }: Period, step: number, reachesEnd = true, now = Date.now()): Grid {
-  const end = fixedEnd ?? now;
-  const grid = { start: end - range, end, step };
-  if (range / step > maxListedSteps) return grid;
-
-  const last = lastTimeOf(grid, now);
-  const times: number[] = [];
-  for (let time = Math.ceil(grid.start / step) * step; time <= last; time += step) times.push(time);
-  if (!times.length || (reachesEnd && times.at(-1) !== last)) times.push(last);
-  return { ...grid, times };
-}
-
-export const stepCount = ({ start, end, step, times }: Grid) => times?.length ?? Math.round((end - start) / step) + 1;
-export const timeAt = ({ start, step, times }: Grid, index: number) => times?.[index] ?? start + index * step;
+export const stepCount = ({ start, end, step }: Grid) => Math.round((end - start) / step) + 1;
+export const timeAt = ({ start, step }: Grid, index: number) => start + index * step;
 
 /** The index of the step that is nearest to a time. */
-export function indexAt(grid: Grid, time: number): number {
-  const { start, step, times } = grid;
-  let index = clamp(Math.round((time - (times?.[0] ?? start)) / step), 0, stepCount(grid) - 1);
-  if (!times) return index;
-  while (time < (times[index - 1] + times[index]) / 2) index--;
-  while (time >= (times[index] + times[index + 1]) / 2) index++;
-  return index;
+export const indexAt = (grid: Grid, time: number) => clamp(Math.round((time - grid.start) / grid.step), 0, stepCount(grid) - 1);
+
+/** The number of ascending times up to one, inclusive. */
+export function countUpTo(times: Float64Array, time: number): number {
+  let [low, high] = [0, times.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (times[middle] <= time) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Scales an interval around `anchor`, then shifts it by `move`. Both are fractions of its length. */

@@ -4,9 +4,7 @@ import { unitOfName } from "../promql/units";
 import { parseValue, plain, roundStep, type Unit } from "../text/numbers";
 import { compare, hash } from "../text/strings";
 import { type Grid, indexAt, stepCount } from "./grid";
-import { onGrid } from "./lines";
 import type { Series, TargetResponse } from "./response";
-import { summarize } from "./thinning";
 
 /** A native histogram, or the series of a classic histogram (identical except for `le`). */
 export interface Distribution {
@@ -25,6 +23,8 @@ export interface Cell {
 }
 
 export interface Heatmap {
+  /** The times of the columns. */
+  grid: Grid;
   bounds: number[];
   columns: Cell[][];
   maxCount: number;
@@ -37,10 +37,9 @@ const countedColumns = 60;
 
 const maxCountOf = (columns: Cell[][]) => columns.flat().reduce((maxCount, cell) => Math.max(maxCount, cell.count), 0);
 const upperBound = (series: Series) => parseValue(series.labels.get("le") ?? "NaN");
-const isNative = (series: Series) => series.histograms.length > 0;
+const isNative = (series: Series) => series.histograms.size > 0;
 
-export const hasObservations = ({ series }: Distribution) =>
-  series.some(({ values, histograms }) => values.some((value) => value > 0) || histograms.some(([, { buckets }]) => buckets?.length));
+export const hasObservations = ({ series }: Distribution) => series.some(({ values }) => values.some((value) => value > 0));
 
 /** Empty unless the results contain only histograms. */
 export function distributionsOf(responses: TargetResponse[]): Distribution[] {
@@ -52,11 +51,13 @@ export function distributionsOf(responses: TargetResponse[]): Distribution[] {
   );
 }
 
-export function heatmapOf({ query, series }: Distribution, grid: Grid): Heatmap {
+export function heatmapOf({ query, series }: Distribution, { end, step }: Grid): Heatmap {
+  const grid = { start: Math.min(...series.map(({ times }) => times[0])), end, step: Math.max(step, series[0].cadence) };
   const columns = Array.from({ length: stepCount(grid) }, (): Cell[] => []);
   const native = series.find(isNative);
   const bounds = native ? fillNative(columns, native, grid) : fillClassic(columns, series, grid);
   return {
+    grid,
     bounds: bounds.length > 1 ? bounds : [-Infinity, Infinity],
     columns,
     maxCount: maxCountOf(columns),
@@ -66,10 +67,11 @@ export function heatmapOf({ query, series }: Distribution, grid: Grid): Heatmap 
 }
 
 /** Counts plain values in buckets of equal width. Neighboring steps are merged, because a cell needs many values. Undefined if there are no numbers. */
-export function countedHeatmap(series: Series[], { start, end, step }: Grid): { heatmap: Heatmap; grid: Grid } | undefined {
-  const { min, max } = summarize(Float64Array.from(series.map(({ values }) => summarize(values)).flatMap(({ min, max }) => [min, max])));
+export function countedHeatmap(series: Series[], { start, end, step }: Grid): Heatmap | undefined {
+  const numeric = series.filter(({ min }) => !Number.isNaN(min));
+  const [min, max] = [Math.min(...numeric.map(({ min }) => min)), Math.max(...numeric.map(({ max }) => max))];
   const width = roundStep(Math.max(max / countedRows - min / countedRows, Math.abs(max) * 1e-3) || 1);
-  if (Number.isNaN(min)) return undefined;
+  if (!numeric.length) return undefined;
 
   const rowOf = (value: number) => Math.floor(value / width + 1e-9);
   const bounds = Array.from({ length: rowOf(max) - rowOf(min) + 2 }, (_, row) => (rowOf(min) + row) * width);
@@ -82,12 +84,16 @@ export function countedHeatmap(series: Series[], { start, end, step }: Grid): { 
     }
   }
   const columns = cells.map((column) => column.filter(({ count }) => count));
-  return { grid, heatmap: { bounds, columns, maxCount: maxCountOf(columns), boundUnit: plain, countUnit: plain } };
+  return { grid, bounds, columns, maxCount: maxCountOf(columns), boundUnit: plain, countUnit: plain };
 }
 
 function fillClassic(columns: Cell[][], series: Series[], grid: Grid): number[] {
   const buckets = series.toSorted((a, b) => compare(upperBound(a), upperBound(b)));
-  const totals = buckets.map((bucket) => onGrid(bucket, grid));
+  const totals = buckets.map(({ times, values }) => {
+    const ofSteps = new Float64Array(columns.length).fill(NaN);
+    for (const [i, time] of times.entries()) ofSteps[indexAt(grid, time)] = values[i];
+    return ofSteps;
+  });
   for (const [step, column] of columns.entries()) {
     let below = 0;
     let from = 0;
@@ -103,12 +109,12 @@ function fillClassic(columns: Cell[][], series: Series[], grid: Grid): number[] 
   return [upperBound(buckets[0]) > 0 ? 0 : -Infinity, ...buckets.map(upperBound)];
 }
 
-function fillNative(columns: Cell[][], { histograms }: Series, grid: Grid): number[] {
-  const boundTexts = new Set(histograms.flatMap(([, { buckets = [] }]) => buckets.flatMap(([, lower, upper]) => [lower, upper])));
+function fillNative(columns: Cell[][], { times, histograms }: Series, grid: Grid): number[] {
+  const boundTexts = new Set([...histograms].flatMap(([, { buckets = [] }]) => buckets.flatMap(([, lower, upper]) => [lower, upper])));
   const bounds = [...new Set([...boundTexts].map(parseValue))].sort(compare);
   const rows = new Map([...boundTexts].map((bound) => [bound, bounds.indexOf(parseValue(bound))]));
-  for (const [time, { buckets = [] }] of histograms) {
-    columns[indexAt(grid, time)] = buckets
+  for (const [i, { buckets = [] }] of histograms) {
+    columns[indexAt(grid, times[i])] = buckets
       .map(([, lower, upper, count]) => ({ from: rows.get(lower) ?? 0, to: rows.get(upper) ?? 0, count: parseValue(count) }))
       .filter((cell) => cell.count > 0);
   }

@@ -1,31 +1,20 @@
 import { type Labels, labelsText, nameLabel, splitLabels, without } from "../promql/labels";
 import { unitOfQuery, unitOfValues } from "../promql/units";
-import { parseValue, plain, type Unit } from "../text/numbers";
+import { plain, type Unit } from "../text/numbers";
 import { compareNaturally, hash } from "../text/strings";
-import { type Grid, indexAt, stepCount } from "./grid";
-import type { Latest, SampleFinder, Series, TargetResponse } from "./response";
-import { type Summary, summarize } from "./thinning";
+import { type Grid, stepFor } from "./grid";
+import type { Series, TargetResponse } from "./response";
 
 export const maxLines = 500;
 
 /** A series as the chart and the legend show it. */
-export interface Line extends Summary {
+export interface Line extends Series {
   /** Stable for the same labels, across results and browsers. */
   id: string;
   position: number;
-  labels: Labels;
   unit: Unit;
-  /** One value per step, NaN if missing. For native histograms, the observation count. */
-  values: Float64Array;
-  /** Defined if `values` show extremes, which occur at different times and so cannot be added up: the values for a stack. */
-  stackable?: Float64Array;
-  sampleAt?: SampleFinder;
-  alias?: string;
-  /** Defined for InfluxQL. */
+  /** Defined for a statement. */
   column?: string;
-  /** The last value of an InfluxQL column, if it is not a number. */
-  text?: string;
-  latest?: Latest;
   /** From 0 to 1: the size of the mean, relative to the largest among the lines on the same axis. */
   prominence: number;
 }
@@ -38,20 +27,16 @@ export interface LineSet {
 }
 
 /** Returns the lines sorted by query, then by labels. */
-export function linesOf(responses: TargetResponse[], grid: Grid): LineSet {
+export function linesOf(responses: TargetResponse[]): LineSet {
   const share = fairShare(responses.map((response) => response.series.length));
   const lines = responses.flatMap(({ query, position, series: all }) => {
     const queryUnit = unitOfQuery(query);
     const namesDiffer = new Set(all.map((series) => series.labels.get(nameLabel))).size > 1;
     return all.slice(0, share).map((series): Line => {
-      const { labels, peaks, summary, alias, source, texts, latest, sampleAt } = series;
+      const { labels, source, histograms } = series;
       const unit = labels.has(nameLabel) && queryUnit === plain ? unitOfValues(labels.get(nameLabel)) : queryUnit;
-      const values = onGrid(series, grid);
       const id = hash(position + labelsText(namesDiffer ? labels : without(labels, nameLabel)));
-      const figures = summary ?? summarize(values);
-      const text = source && Number.isNaN(figures.last) ? texts?.at(-1) : undefined;
-      const drawn = { values: peaks ?? values, stackable: peaks && values, latest, sampleAt };
-      return { id, position, labels, alias, column: source?.column, text, unit: series.histograms.length ? plain : unit, ...drawn, prominence: 0, ...figures };
+      return { ...series, id, position, column: source?.column, unit: histograms.size ? plain : unit, prominence: 0 };
     });
   });
   for (const onAxis of Map.groupBy(lines, ({ unit }) => `${unit.of} ${!unit.perSecond}`).values()) {
@@ -77,10 +62,19 @@ function fairShare(counts: number[]): number {
   return share;
 }
 
-export function onGrid({ times, values, histograms }: Series, grid: Grid): Float64Array {
-  if (values.length === stepCount(grid)) return values;
-  const all = new Float64Array(stepCount(grid)).fill(NaN);
-  for (let i = 0; i < times.length; i++) all[indexAt(grid, times[i])] = values[i];
-  for (const [time, { count }] of histograms) all[indexAt(grid, time)] = parseValue(count);
-  return all;
+/**
+ * Returns the time axis of some results. A statement chooses its own times, so one that ignores the range is shown where its rows are.
+ * @param keepsRange Tells from the first and the last row whether the range is shown all the same.
+ */
+export function drawnGrid(responses: TargetResponse[], requested: Grid, hasBars: boolean, keepsRange: (first: number, last: number) => boolean): Grid {
+  const all = responses.flatMap(({ series }) => series).filter(({ times }) => times.length);
+  if (!all.length) return requested;
+  const first = Math.min(...all.map(({ times }) => times[0]));
+  const last = Math.max(...all.map(({ times, ends }) => (hasBars && ends ? ends : times)[times.length - 1]));
+  if (!responses.some(({ usesRange }) => usesRange) && !keepsRange(first, last))
+    return { start: first, end: last > first ? last : first + requested.step, step: stepFor(last - first, innerWidth) };
+
+  // A line of bins begins where its first bin does. A bar is cut, as its rows are.
+  const starts = all.flatMap(({ times, ends }) => (!hasBars && ends && ends[0] > requested.start ? times[0] : []));
+  return { ...requested, start: Math.min(requested.start, ...starts) };
 }

@@ -1,6 +1,5 @@
-import { type Labels, labelsText, nameLabel, without } from "../promql/labels";
+import type { Labels } from "../promql/labels";
 import { exactValue } from "../text/numbers";
-import type { Summary } from "./thinning";
 
 /** A native histogram in the API's format. `rule` specifies which bounds of a bucket are inclusive. */
 export interface Histogram {
@@ -16,42 +15,42 @@ export interface Latest {
   isOverdue: boolean;
 }
 
-/** A stored sample or a row, and the index of the step that draws it. */
-export interface Sample {
-  time: number;
-  value: number;
-  index: number;
+/** Of all rows of a series, also where its points stand for more. NaN if there is none. */
+export type Figures = Record<"sum" | "mean" | "min" | "max" | "first" | "last" | "reduced", number>;
+
+export interface Points {
+  /** Ascending. */
+  times: Float64Array;
+  /** For a native histogram, its count of observations. */
+  values: Float64Array;
+  /** Defined if each point is a bin. */
+  ends?: Float64Array;
+  /** The points that an outage separates from the one before. */
+  gaps: ReadonlySet<number>;
 }
 
-/** Returns the sample that a step stands for; undefined while that is unknown. @param withPeaks True if the line is drawn with its extremes. */
-export type SampleFinder = (index: number, withPeaks: boolean) => Sample | undefined;
-
-export interface Series {
+export interface Series extends Points, Figures {
   labels: Labels;
-  times: Float64Array;
-  values: Float64Array;
-  histograms: [time: number, Histogram][];
-  /** The raw values, where they may be something else than doubles. */
-  texts?: string[];
+  /** By the index of their points. */
+  histograms: ReadonlyMap<number, Histogram>;
+  /** The last value, if none is a number. */
+  text?: string;
   /** Defined for InfluxQL and SQL. */
   source?: { measurement: string; column: string; tags: Labels };
   /** The name that an alias gives it. */
   alias?: string;
-  /** Defined if `values` stand for more samples: the figures of all of them. */
-  summary?: Summary;
-  /** Defined if `values` hide extremes: one value per step, with the extremes. */
-  peaks?: Float64Array;
-  /** Defined if the samples have other times than the steps. */
-  sampleAt?: SampleFinder;
+  /** The usual time between its rows; 0 if that is not known. */
+  cadence: number;
+  isThinned?: boolean;
+  /** True if the figures describe stored samples, and not what the query has computed from them. */
+  isOfSamples?: boolean;
+  addsUp?: boolean;
   latest?: Latest;
 }
 
-/** Identifies a series also in the result of a function, which drops the metric name. */
-export const keyOf = ({ labels }: Series) => labelsText(without(labels, nameLabel));
-
 export type Cell = string | number | bigint | boolean | null;
 
-/** A series of an InfluxQL response, with times in milliseconds, or the result of SQL, with times as text. */
+/** A series of an InfluxQL response, or the result of SQL. */
 export interface Table {
   statement: number;
   name: string;
@@ -62,16 +61,27 @@ export interface Table {
   rows: Cell[][];
 }
 
+/** docs/using/http-api.md explains the members of a chart. */
 export interface QueryResponse {
   series: Series[];
-  /** Defined for InfluxQL and SQL. */
+  isStatement: boolean;
+  /** The rows of a statement, if they were asked for or cannot be drawn. */
   tables?: Table[];
-  /** True if a statement refers to the time range. */
+  /** The numeric columns of a statement. */
+  columns: string[];
+  /** For InfluxQL, what each of them measures. */
+  titles?: string[];
+  /** The rows of a statement, or the samples that PromQL has read. */
+  rowCount: number;
+  step: number;
   usesRange?: boolean;
-  isTruncated: boolean;
-  /** True if the result of a statement was too large to load to its end. The last warning says so. */
+  isTruncated?: boolean;
+  /** True if the tables were too large to load to their end. The last warning says so. */
   lacksRows?: boolean;
-  samplesRead: number;
+  lacksTime?: boolean;
+  areDates?: boolean;
+  isPerStep?: boolean;
+  isFiltered?: boolean;
   warnings: string[];
   infos: string[];
 }
@@ -94,7 +104,9 @@ function histogramText({ count, sum, buckets = [] }: Histogram): string {
 }
 
 /** Yields every sample with its value at full precision. */
-export function* exactSamples({ times, values, histograms, texts }: Series): Generator<[time: number, value: string]> {
-  for (let i = 0; i < times.length; i++) yield [times[i], texts?.[i] ?? exactValue(values[i])];
-  for (const [time, histogram] of histograms) yield [time, histogramText(histogram)];
+export function* exactSamples({ times, values, histograms, text }: Series): Generator<[time: number, value: string]> {
+  for (const [i, time] of times.entries()) {
+    const histogram = histograms.get(i);
+    yield [time, histogram ? histogramText(histogram) : (text ?? exactValue(values[i]))];
+  }
 }

@@ -1,38 +1,19 @@
 import { expect, test } from "vitest";
 import { toLabels } from "../promql/labels";
+import { response, series } from "./examples.test-data";
 import { belongsTo, thinned } from "./exemplars";
 import { toCsv, toJson } from "./export";
-import { gridFor, indexAt, stepFor } from "./grid";
-import { distributionsOf, heatmapOf } from "./heatmap";
+import { stepFor } from "./grid";
+import { countedHeatmap, distributionsOf, heatmapOf } from "./heatmap";
 import { linesOf, seriesName } from "./lines";
-import type { Series, TargetResponse } from "./response";
+import type { Histogram } from "./response";
 import { assignStyles } from "./styles";
 
 const grid = { start: 0, end: 1000, step: 1000 };
-const series = (labels: Record<string, string>, ...values: number[]): Series => ({
-  labels: toLabels(labels),
-  times: Float64Array.from(values, (_, i) => i * 1000),
-  values: new Float64Array(values),
-  histograms: [],
-});
-const response = (...series: Series[]): TargetResponse => ({ query: "q", position: 0, series, isTruncated: false, samplesRead: 0, warnings: [], infos: [] });
 const lines = (from: number, to: number) => Array.from({ length: to - from }, (_, i) => ({ id: String(from + i), prominence: (from + i) / to }));
 
 test("the step limits a graph to between 120 and 1,000 points, depending on its width", () =>
   expect([10, 900, 9000].map((width) => stepFor(1_800_000, width))).toEqual([15_000, 5000, 2000]));
-
-test("a grid covers exactly its period, also before 1970", () =>
-  expect(gridFor({ range: 20, end: -15 }, 10)).toEqual({ start: -35, end: -15, step: 10, times: [-30, -20, -15] }));
-
-test("no step is in the future, unless the whole range is", () =>
-  expect([undefined, 50, 70].map((end) => gridFor({ range: 20, end }, 10, true, 43).times)).toEqual([
-    [30, 40, 43],
-    [30, 40, 43],
-    [50, 60, 70],
-  ]));
-
-test("the nearest step is found among unequal ones", () =>
-  expect([0, 34, 36, 41, 42, 99].map((time) => indexAt(gridFor({ range: 20, end: 43 }, 10), time))).toEqual([0, 0, 1, 1, 2, 2]));
 
 test("the most prominent lines get styles, in line order", () => expect(assignStyles(lines(0, 30), [])).toEqual(lines(6, 30).map(({ id }) => id)));
 
@@ -41,11 +22,8 @@ test("an absent line keeps its style while unused styles remain", () => expect(a
 test("a new line reuses the style of an absent line if all styles are in use", () =>
   expect(assignStyles(lines(1, 26), assignStyles(lines(0, 24), [])).slice(0, 2)).toEqual(["25", "1"]));
 
-test("a missing step is a gap", () =>
-  expect(linesOf([response(series({}, 4))], grid).lines[0]).toMatchObject({ values: new Float64Array([4, NaN]), mean: 4, last: 4 }));
-
 test("a large result does not crowd out a small one", () => {
-  const drawn = linesOf([response(...lines(0, 500).map(({ id }) => series({ id }, 1))), { ...response(series({}, 1)), position: 1 }], grid).lines;
+  const drawn = linesOf([response(...lines(0, 500).map(({ id }) => series({ id }, 1))), { ...response(series({}, 1)), position: 1 }]).lines;
   expect([drawn.length, drawn.at(-1)?.position]).toEqual([500, 1]);
 });
 
@@ -64,9 +42,14 @@ test("cumulative classic buckets are converted to per-bucket counts", () => {
 });
 
 test("a widened native bucket spans multiple rows", () => {
-  const histograms: Series["histograms"] = ["2", "4"].map((upper, i) => [i * 1000, { count: "3", sum: "5", buckets: [[0, "1", upper, "3"]] }]);
-  const [distribution] = distributionsOf([response({ ...series({}), histograms })]);
+  const histograms = new Map(["2", "4"].map((upper, i): [number, Histogram] => [i, { count: "3", sum: "5", buckets: [[0, "1", upper, "3"]] }]));
+  const [distribution] = distributionsOf([response({ ...series({}, 3, 3), histograms })]);
   expect(heatmapOf(distribution, grid)).toMatchObject({ bounds: [1, 2, 4], columns: [[{ from: 0, to: 1 }], [{ from: 0, to: 2 }]] });
+});
+
+test("a heatmap counts every plain value", () => {
+  const heatmap = countedHeatmap([{ ...series({}, 0, 4, 100, NaN), times: Float64Array.of(0, 0, 0, 1) }], { start: 0, end: 1, step: 1 });
+  expect(heatmap?.columns.flat().map(({ from, count }) => `${heatmap.bounds[from]}: ${count}`)).toEqual(["0: 2", "100: 1"]);
 });
 
 test("buckets mixed with other series are not a heatmap", () =>
@@ -86,7 +69,7 @@ test("JSON export uses the API format", () =>
 
 test("prominence compares sizes within a unit", () => {
   const all = [series({ __name__: "a_bytes" }, 4e9), series({ __name__: "b_bytes" }, 1e9), series({ __name__: "c" }, -2), series({ __name__: "d" }, NaN)];
-  expect(linesOf([response(...all)], grid).lines.map((line) => line.prominence)).toEqual([1, 0.25, 1, 0]);
+  expect(linesOf([response(...all)]).lines.map((line) => line.prominence)).toEqual([1, 0.25, 1, 0]);
 });
 
 test("a lone series is named after its metric, or else its query", () =>

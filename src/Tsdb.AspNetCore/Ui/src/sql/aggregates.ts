@@ -1,5 +1,4 @@
-import { itemsOf, masked } from "../influxql/ages";
-import { isSignificant, tokensOf, unquoted } from "../influxql/text";
+import { isSignificant, itemsOf, masked, tokensOf, unquoted } from "../influxql/text";
 import { identifier, literal } from "./text";
 
 /** The type of each field of a table. Other names are tags. */

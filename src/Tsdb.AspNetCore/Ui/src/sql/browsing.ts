@@ -16,9 +16,9 @@ export function readingsQuery(table: string, field: string, tags: string[]): str
   return `SELECT ${columns.join(", ")} FROM ${identifier(table)} WHERE $__timeFilter(time) ORDER BY 1`;
 }
 
-export function rowsQuery({ table, columns, filter, offset }: RowPage): string {
+export function rowsQuery({ table, columns, filter, upTo, offset }: RowPage): string {
   const names = columns.map(identifier);
   const hasField = names.slice(-1).map((field) => `${field} IS NOT NULL`);
   const conditions = [...filter.map(([tag, value]) => `${identifier(tag)} = ${literal(value)}`), "$__timeFilter(time)", ...hasField];
-  return `SELECT ${names.length ? ["time", ...names].join(", ") : "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset)}`;
+  return `SELECT ${names.length ? ["time", ...names].join(", ") : "*"} FROM ${identifier(table)} WHERE ${conditions.join(" AND ")} ${pageClauses(offset, upTo)}`;
 }

@@ -1,6 +1,5 @@
 import type { Expectation } from "../influxql/completion";
 import { isSignificant, type Token } from "../influxql/text";
-import { macroExamples } from "./macros";
 import { identifier, isClosed, keywords, tokensOf, unquoted } from "./text";
 
 export const functions = [
@@ -16,6 +15,12 @@ export const functions = [
   "to_timestamp to_timestamp_micros to_timestamp_millis to_timestamp_nanos to_timestamp_seconds to_unixtime today trim trunc tz upper var var_pop",
   "var_population var_samp var_sample variance",
 ].flatMap((line) => line.split(" "));
+
+/** The macros of Grafana's InfluxDB data source, which the server expands. */
+const macroExamples = [
+  ...["timeFilter", "timeRange", "timeRangeFrom", "timeRangeTo", "dateBin", "dateBinAlias"].map((name) => `$__${name}(time)`),
+  ...["$__timeFrom", "$__timeTo", "$__interval", "$__timeGroup(time, hour)", "$__timeGroupAlias(time, hour)"],
+];
 
 const words = keywords.map((word) => word.toUpperCase());
 const wordOf = (token: Token | undefined) => token?.text.toLowerCase() ?? "";

@@ -1,7 +1,6 @@
-import { hasTime, isNumber } from "../influxql/tables";
+import { isNumber } from "../influxql/tables";
 import { field } from "../series/export";
 import type { Cell, Table, TargetResponse } from "../series/response";
-import { isoTime } from "../text/time";
 
 const rowsPerChunk = 1000;
 
@@ -21,8 +20,7 @@ function partsOf(responses: TargetResponse[]) {
 function* chunksOf(responses: TargetResponse[]): Generator<Map<string, Cell>[]> {
   for (const { table, origin } of partsOf(responses)) {
     const { columns, rows } = table;
-    const cellOf = (cells: Cell[], i: number) => (i === 0 && hasTime(table) ? isoTime(Number(cells[0])) : cells[i]);
-    const named = (cells: Cell[]) => new Map([...origin, ...columns.map((name, i): [string, Cell] => [name, cellOf(cells, i)])]);
+    const named = (cells: Cell[]) => new Map([...origin, ...columns.map((name, i): [string, Cell] => [name, cells[i]])]);
     for (let start = 0; start < rows.length; start += rowsPerChunk) yield rows.slice(start, start + rowsPerChunk).map(named);
   }
 }
@@ -39,8 +37,9 @@ export const toCsv = (responses: TargetResponse[]) => csvOf(responses, field);
 /** Spreadsheets turn text such as 007, 1-2 or MAR1 into numbers and dates, quoted or not, unless it is the result of a formula. */
 export function* toSpreadsheet(responses: TargetResponse[]): Generator<string> {
   const isAtRisk = (text: string) => /^(?=.*\d)[\w\s.,:/%$+-]{1,40}$|^(true|false)$/i.test(text) && !/^\d{4}-\d\d-\d\dT/.test(text);
+  const staysTheSame = (text: string) => text.length <= 11 && String(Number(text)) === text; // as the numbers of a field that also has strings
   yield "\uFEFF"; // or Excel reads a legacy encoding
-  yield* csvOf(responses, (text) => (isAtRisk(text) ? `"=""${text}"""` : field(text)));
+  yield* csvOf(responses, (text) => (isAtRisk(text) && !staysTheSame(text) ? `"=""${text}"""` : field(text)));
 }
 
 function jsonOf(cell: Cell): string {

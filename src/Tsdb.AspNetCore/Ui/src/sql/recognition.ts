@@ -1,4 +1,3 @@
-import { masked } from "../influxql/ages";
 import type { RowPage, TagFilter } from "../influxql/browsing";
 import * as influxqlQueries from "../influxql/browsing";
 import * as influxqlText from "../influxql/text";
@@ -21,7 +20,7 @@ const onlySql = /\$__(dateBin|timeGroup)|\b(date_bin\w*|selector_\w+|avg)\s*\(/i
 
 function read(query: string, isSql: boolean) {
   const { tokensOf, unquoted } = languageOf(isSql);
-  const tokens = tokensOf(query).filter(influxqlText.isSignificant);
+  const tokens = tokensOf(influxqlQueries.withoutPaging(query)).filter(influxqlText.isSignificant);
   const indexOf = (text: string) => tokens.findIndex((token) => token.text === text);
   const isName = ({ kind, text }: influxqlText.Token) => kind === "name" || (kind === "word" && /^(?!time$)[a-z_]/i.test(text));
   const namesIn = (start: number, end?: number) => tokens.slice(start, end).filter(isName).map(unquoted);
@@ -31,14 +30,15 @@ function read(query: string, isSql: boolean) {
     columns: namesIn(1, from),
     groups: namesIn(indexOf("GROUP") + 2, indexOf("ORDER") < 0 ? undefined : indexOf("ORDER")),
     filter: tokens.flatMap((token, i): TagFilter => (token.kind === "string" && i > 1 ? [[unquoted(tokens[i - 2]), unquoted(token)]] : [])),
+    upTo: /AND time <= '([^']*)' ORDER BY time DESC LIMIT/.exec(query)?.[1],
     offset: Number(/ OFFSET (\d+)$/.exec(query)?.[1] ?? 0),
   };
 }
 
 /** Returns undefined unless the query is the `rowsQuery` of a page. */
 export function rowPageOf(query: string, isSql: boolean): RowPage | undefined {
-  const { table, columns, filter, offset } = read(query, isSql);
-  const page = { table, columns, filter, offset };
+  const { table, columns, filter, upTo, offset } = read(query, isSql);
+  const page = { table, columns, filter, ...(upTo && { upTo }), offset };
   return languageOf(isSql).rowsQuery(page) === query ? page : undefined;
 }
 
@@ -70,7 +70,7 @@ export function translated(query: string, toSql: boolean, fields: FieldTypes = n
   const page = rowPageOf(query, !toSql);
   if (page) return languageOf(toSql).rowsQuery(page);
 
-  const syntax = masked(query);
+  const syntax = influxqlText.masked(query);
   const wouldFail = toSql ? onlyInfluxQL.some((pattern) => pattern.test(syntax)) : onlySql.test(syntax);
   const isRewritten = toSql && (wouldFail || /\bgroup\s+by\b/i.test(syntax)); // SQL does not select the tags of its groups by itself
   const rewritten = translatedGraph(query, toSql) ?? translatedReadings(query, toSql) ?? (isRewritten ? aggregatesInSql(query, fields) : undefined);

@@ -1,5 +1,5 @@
 import { computed, effect, signal } from "@preact/signals";
-import { basePath, hasEnded, removeStored, tryStorage, user, userStorage } from "./session";
+import { basePath, formerUser, hasEnded, removeStored, tryStorage, user, userStorage } from "./session";
 import { defaultTenant, tenant } from "./url";
 
 const maxHistoryEntries = 100;
@@ -27,7 +27,8 @@ function persisted<T>(name: string, read: (stored: unknown) => T, suffix = () =>
 /** A value that belongs to the user and the tenant. The end of a session removes it for all tenants, and also the anonymous one, which may be the user's. */
 function owned<T>(name: string, read: (stored: unknown) => T) {
   effect(() => {
-    if (hasEnded.value) removeStored((key) => key === `tsdb.${name}` || key.startsWith(`tsdb.${name}${basePath}:`));
+    if (hasEnded.value)
+      removeStored((key) => key === `tsdb.${name}` || [formerUser.value, ""].some((owner) => key.startsWith(`tsdb.${name}${basePath}:${owner}:`)));
   });
   const suffix = () => {
     const selected = tenant.value || defaultTenant.value;

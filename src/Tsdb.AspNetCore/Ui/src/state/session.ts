@@ -36,6 +36,9 @@ export const user = computed(() => (token.value ? hash(token.value) : account.va
 /** A user's data lasts as long as the sign-in. */
 export const userStorage = () => (sessionStorage.getItem(tokenKey) ? sessionStorage : localStorage);
 
+/** The user of a page whose session has ended. */
+export const formerUser = signal("");
+
 /** True once the page's user is gone. From then on it shows nothing but a way to sign in. */
 export const hasEnded = signal(false);
 
@@ -44,7 +47,7 @@ export const signInRequest = signal<{ reason?: string } | undefined>(undefined);
 
 /** Keeps a token for this tab, or for this browser if `isLasting`. Returns false if storage is blocked. */
 export function setToken(secret: string, isLasting = false) {
-  removeStored((key) => key === tokenKey);
+  tryStorage(() => sessionStorage.removeItem(tokenKey)); // the browser's token may be that of a user in another tab
   tryStorage(() => (isLasting ? localStorage : sessionStorage).setItem(tokenKey, secret));
   token.value = secret;
   return storedToken() === secret;
@@ -63,13 +66,19 @@ export function confirmUser(name: string | null) {
   account.value = actual;
 }
 
+/** Another tab may have another user, whose token the browser keeps. */
 export function endSession() {
-  removeStored((key) => key === tokenKey || key === accountKey);
+  const own = token.peek();
+  tryStorage(() => {
+    for (const storage of [sessionStorage, localStorage]) if (storage.getItem(tokenKey) === own) storage.removeItem(tokenKey);
+    if (!own) localStorage.removeItem(accountKey);
+  });
   forgetUser();
 }
 
 function forgetUser() {
   batch(() => {
+    formerUser.value = user.value;
     token.value = undefined;
     account.value = "";
     hasEnded.value = true;

@@ -22,6 +22,12 @@ export function zoneName(time: number, utc: boolean): string {
 
 export const formatTime = (time: number, utc: boolean) => `${wallClock(time, utc).replace(".000", "")} ${zoneName(time, utc)}`;
 
+/** Formats a time in RFC 3339 with all digits of its fraction, which tell the rows of one millisecond apart. */
+export function formatExactTime(text: string, utc: boolean): string {
+  const [time, finer] = [Date.parse(text), /\.\d{3}(\d+)/.exec(text)?.[1]];
+  return finer ? `${wallClock(time, utc)}${finer} ${zoneName(time, utc)}` : formatTime(time, utc);
+}
+
 export const isoTime = (time: number) => new Date(time).toISOString().replace(".000", "");
 
 const calendar = /^(\d{4})(?:-(\d\d)(?:-(\d\d)(?:[T ](\d\d?):(\d\d)(:\d\d(?:\.\d+)?)?)?)?)?\s*(Z|UTC)?(?:([+-])(\d\d?):?(\d\d)?)?$/i;

@@ -7,13 +7,15 @@ interface Props {
   title: string;
   /** True to ask before the dialog is closed or the page is left. If undefined, Escape and leaving ask once the user has typed into a form. */
   hasChanges?: boolean;
+  /** Asked before Escape closes the dialog, in place of the question about changes. */
+  question?: string;
   onClose: () => void;
   children: ComponentChildren;
 }
 
 const byButton = "button";
 
-export function Dialog({ title, hasChanges, onClose, children }: Props) {
+export function Dialog({ title, hasChanges, question, onClose, children }: Props) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [isAsking, setAsking] = useState(false);
   const [typedForm, setTypedForm] = useState<HTMLFormElement>();
@@ -34,7 +36,7 @@ export function Dialog({ title, hasChanges, onClose, children }: Props) {
 
   // A browser lets a page cancel only the first Escape, so the dialog is opened again.
   const closed = () => {
-    if (!(hasChanges ?? (typedForm?.isConnected && dialog.current?.returnValue !== byButton))) return onClose();
+    if (!(hasChanges ?? ((question || typedForm?.isConnected) && dialog.current?.returnValue !== byButton))) return onClose();
     dialog.current?.showModal();
     setAsking(true);
   };
@@ -47,9 +49,9 @@ export function Dialog({ title, hasChanges, onClose, children }: Props) {
         </div>
         {isAsking && (
           <div class="notice warning row wrapping" role="alert">
-            <span>Close without applying your changes?</span>
-            <Button onClick={() => setAsking(false)}>Keep editing</Button>
-            <Button onClick={onClose}>Discard changes</Button>
+            <span>{question ?? "Close without applying your changes?"}</span>
+            <Button onClick={() => setAsking(false)}>{question ? "Keep open" : "Keep editing"}</Button>
+            <Button onClick={onClose}>{question ? "Close anyway" : "Discard changes"}</Button>
           </div>
         )}
         {children}

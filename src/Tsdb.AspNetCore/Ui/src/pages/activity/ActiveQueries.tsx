@@ -80,10 +80,10 @@ export function ActiveQueries() {
   );
 }
 
-const queryCell = ({ query, path, client, caller, tenant, database }: ActiveQuery) => (
+const queryCell = ({ query, path, client, caller, tenant, database, isSql }: ActiveQuery) => (
   <>
-    {query && /(query|query_range|query_sql|query_influxql|explain|stream)$/.test(path) ? (
-      <Link to={{ ...newQueryView, queries: [query], sql: path.endsWith("query_sql"), db: database, tenant }}>
+    {query && /(query|query_range|query_sql|query_influxql|explain|stream|chart)$/.test(path) ? (
+      <Link to={{ ...newQueryView, queries: [query], sql: isSql === true, db: database, tenant }}>
         <code>{query}</code>
       </Link>
     ) : (

@@ -1,15 +1,13 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type ChartSource, choicesOfChart } from "../../alerts/charts";
-import { type Condition, waitOf } from "../../alerts/condition";
-import { loadPreview } from "../../alerts/preview";
-import { ruleOf, toleranceOf } from "../../alerts/rules";
-import type { ChartAlert } from "../../alerts/stored";
-import { type Choice, loadSubject, type MeasuredSubject } from "../../alerts/subjects";
-import { defaultNameOf, isDefaultName } from "../../alerts/wording";
+import { type ChartSource, loadSubject, subjectsOf } from "../../alerts/charts";
+import { type Condition, type Subject, waitOf } from "../../alerts/condition";
+import { type ChartAlert, ruleOf } from "../../alerts/stored";
+import { defaultNameOf } from "../../alerts/wording";
 import { defaultDatabase, listDatabases } from "../../api/influx";
 import type { RuleGroup } from "../../api/monitoring";
-import { createAlert, type NewAlert, replaceAlert } from "../../api/ruler";
+import { createAlert, replaceAlert } from "../../api/ruler";
 import type { Interval } from "../../series/grid";
+import type { QueryResponse } from "../../series/response";
 import { navigate } from "../../state/url";
 import { day, formatDuration, humanizeDuration, minute, parseDuration, second } from "../../text/duration";
 import { Form } from "../../widgets/Form";
@@ -25,118 +23,123 @@ const kinds: [Condition["kind"], string][] = [
   ["silent", "Silent"],
 ];
 
-async function load({ queries, database, range, end = Date.now(), interval, context }: ChartSource, signal: AbortSignal) {
-  const until = Math.min(end, Date.now()); // every series is silent in the future
-  const grid = { start: until - range, end: until, step: interval };
-  const db = database || defaultDatabase(await listDatabases(signal));
-  return { grid, choices: await choicesOfChart(queries, context, db, grid, signal) };
+const assumedCadence = 15 * minute;
+
+/** The longest silence that is normal: it allows for one missed sample and jitter. */
+const toleranceOf = (cadence: number) => Math.max(5 * minute, Math.round((3 * cadence) / minute) * minute);
+
+const rangeOf = ({ range }: Subject) => parseDuration(range) ?? day;
+const isOfLastValue = ({ reduce = "last" }: Subject) => reduce === "last";
+
+async function load(chart: ChartSource, signal: AbortSignal) {
+  const end = Math.min(chart.end ?? Infinity, Date.now()); // every series is silent in the future
+  const period = { start: end - chart.range, end };
+  return { period, choices: await subjectsOf(chart, defaultDatabase(await listDatabases(signal)), period, signal) };
 }
 
 export function AlertEditor({ chart }: { chart: ChartSource }) {
   const { data, error } = useRequest((signal) => load(chart, signal), []);
   const [index = "0", setIndex] = useState<string>();
   if (!data) return <Loading error={error} />;
-  const { choices, grid } = data;
+  const { choices, period } = data;
+  if (!choices.length) return <ErrorNotice error={new Error("The query has no numeric column.")} />;
+  const { subject, hasMixedUnits } = choices[Number(index)];
   return (
     <>
-      {choices.length > 1 && <Select label="Series" value={index} options={choices.map(({ title }, i) => [String(i), title])} onChange={setIndex} />}
-      <ChoiceEditor key={index} choice={choices[Number(index)]} interval={grid} onSave={create} />
+      {choices.length > 1 && <Select label="Series" value={index} options={choices.map(({ subject }, i) => [String(i), subject.title])} onChange={setIndex} />}
+      {hasMixedUnits && <Notice kind="warning">Some series of this panel have their own unit or scale. The threshold applies to unconverted values.</Notice>}
+      <SubjectEditor key={index} subject={subject} period={period} onSave={create} />
     </>
   );
 }
 
 export function StoredAlertEditor({ alert, group, onSaved }: { alert: ChartAlert; group: RuleGroup; onSaved: () => void }) {
   const [end] = useState(Date.now);
-  const choice = { title: alert.title, isField: false, resolve: async () => alert.query, scale: { factor: 1, unit: alert.unit } };
-  const save = async (rule: NewAlert) => {
-    await replaceAlert(group, rule);
+  const save = async (changed: ChartAlert) => {
+    await replaceAlert(group, ruleOf(changed));
     onSaved();
   };
-  return <ChoiceEditor choice={choice} interval={{ start: end - day, end }} stored={alert} onSave={save} />;
+  return <SubjectEditor subject={alert.subject} period={{ start: end - rangeOf(alert.subject), end }} stored={alert} onSave={save} />;
 }
 
-async function create(rule: NewAlert) {
-  await createAlert(rule);
+async function create(alert: ChartAlert) {
+  const { subject } = alert;
+  await createAlert(ruleOf(alert), rangeOf(subject) <= day || (subject.language === "promql" && !subject.form && isOfLastValue(subject)));
   navigate({ page: "alerts", tab: "", match: "" });
 }
 
 interface FormProps {
-  interval: Interval;
+  subject: Subject;
+  period: Interval;
   /** The alert that is edited. */
   stored?: ChartAlert;
-  onSave: (rule: NewAlert) => Promise<void>;
+  onSave: (alert: ChartAlert) => Promise<void>;
 }
 
-function ChoiceEditor({ choice, ...form }: { choice: Choice } & FormProps) {
-  const { data: subject, error } = useRequest((signal) => loadSubject(choice, form.interval, signal), []);
-  if (!subject) return <Loading error={error} />;
-  const { title, cadence, isCadenceKnown, hasSamples, isListed } = subject;
-  if (!hasSamples && !form.stored) return <ErrorNotice error={new Error("The query reads no series that has samples.")} />;
-  const factor = choice.scale?.factor ?? 1;
+function SubjectEditor(props: FormProps) {
+  const { subject, period } = props;
+  const { data, error } = useRequest((signal) => loadSubject(subject, period, {}, signal), []);
+  if (!data && !(error && props.stored)) return <Loading error={error} />;
+  const cadence = Math.max(0, ...(data?.series.filter(({ isOfSamples }) => isOfSamples).map(({ cadence }) => cadence) ?? []));
   const unit = cadence >= 5 * minute ? minute : second;
-  const every = humanizeDuration(Math.round(cadence / unit) * unit || cadence);
   return (
     <>
       <p class="muted alert-subject">
-        <bdi>{title}</bdi> {isCadenceKnown ? `has a sample every ${every}.` : `has few samples; one every ${every} is assumed.`}
-        {choice.isField && " The alert checks the latest value of each series, not an average."}
-        {factor !== 1 && ` As in the chart, values are multiplied by ${factor}.`}
+        The alert checks {isOfLastValue(subject) && "the last value of "}
+        <bdi>{subject.title}</bdi> for each series, over the last {humanizeDuration(rangeOf(subject))}.
+        {cadence > 0 && isOfLastValue(subject) && ` There is a sample every ${humanizeDuration(Math.round(cadence / unit) * unit || cadence)}.`}
+        {subject.scale && ` As in the chart, values are multiplied by ${subject.scale}.`}
       </p>
-      {choice.hasMixedUnits && (
-        <Notice kind="warning">Some series of this panel have their own unit or scale. The threshold applies to unconverted values.</Notice>
-      )}
-      {isListed && (
-        <Notice kind="warning">A variable at All offers only some of these series. The alert names its present values, and ignores new ones.</Notice>
-      )}
-      <AlertForm subject={subject} {...form} />
+      <AlertForm {...props} figures={data} cadence={cadence || assumedCadence} />
     </>
   );
 }
 
-function AlertForm({ subject, interval, stored, onSave }: { subject: MeasuredSubject } & FormProps) {
+/** Undefined unless a series without a new row has fallen silent. With a filter or a sum, it may just be well. Scraped series come and go. */
+function survivesByDefault(subject: Subject, { series, isFiltered }: QueryResponse): boolean | undefined {
+  if (isFiltered || !isOfLastValue(subject) || !series.length || series.some(({ addsUp }) => addsUp)) return undefined;
+  return !series.every(({ labels }) => labels.has("job") && labels.has("instance"));
+}
+
+function AlertForm({ subject, period, stored, figures, cadence, onSave }: FormProps & { figures?: QueryResponse; cadence: number }) {
   const before = stored?.condition;
   const beforeDuration = before?.duration ? formatDuration(before.duration) : undefined;
-  const tolerance = formatDuration(toleranceOf(subject.cadence));
+  const wasSilence = before?.kind === "silent";
+  const tolerance = formatDuration(toleranceOf(cadence));
   const [kind = "above", setKind] = useState(before?.kind);
-  const [threshold, setThreshold] = useState(before?.threshold);
-  const [wait, setWait] = useState(beforeDuration);
-  const [silence, setSilence] = useState<string | undefined>(beforeDuration ?? tolerance);
-  // Scraped series come and go.
-  const [survivesSilence = false, setSurvivesSilence] = useState<boolean | undefined>(before?.survivesSilence ?? !subject.isScraped);
-  const [ownName, setOwnName] = useState(stored && !isDefaultName(stored.name, stored) ? stored.name : undefined);
+  const [threshold, setThreshold] = useState(wasSilence ? undefined : before?.threshold);
+  const [wait, setWait] = useState(wasSilence ? undefined : beforeDuration);
+  const [silence, setSilence] = useState<string | undefined>(wasSilence ? beforeDuration : tolerance);
+  const [survivesSilence, setSurvivesSilence] = useState(before && !wasSilence ? before.survivesSilence : figures && survivesByDefault(subject, figures));
+  const [ownName, setOwnName] = useState(stored && before && stored.name !== defaultNameOf(subject, before.kind) ? stored.name : undefined);
   const inputs = useRef<HTMLDivElement>(null);
   useEffect(() => inputs.current?.querySelector("input")?.focus(), []);
 
   const isSilence = kind === "silent";
-  const waitDuration = waitOf(wait);
-  const duration = isSilence ? parseDuration(silence ?? "") : waitDuration;
+  const duration = isSilence ? parseDuration(silence ?? "") : waitOf(wait);
   const condition = duration === undefined ? undefined : { kind, threshold: threshold ?? NaN, duration, survivesSilence };
-  const isComplete = condition && (isSilence || threshold !== undefined);
-  const defaultName = isComplete ? defaultNameOf(subject, condition) : "";
-  const name = ownName?.trim() || defaultName;
-  const preview = useRequest(async (signal) => condition && loadPreview(subject, condition, interval, signal), [JSON.stringify(condition)], { after: 200 });
-
-  // A stored rule has its range in its query, and that of a silence has kept only the selector of its chart.
-  const choices = kinds.filter(([other]) => !before || (other === "silent") === (before.kind === "silent"));
+  const name = ownName?.trim() || defaultNameOf(subject, kind);
   const save = async () => {
-    if (!isComplete) throw new Error(condition ? "Enter a threshold." : "Enter a duration such as 30m or 2h.");
-    await onSave(ruleOf(name, subject, condition));
+    if (!condition || (!isSilence && threshold === undefined)) throw new Error(condition ? "Enter a threshold." : "Enter a duration such as 30m or 2h.");
+    await onSave({ name, subject, condition });
   };
   return (
     <Form action="Save alert" onSubmit={save}>
       <div class="alert-condition" ref={inputs}>
-        <Select label="Condition" value={kind} options={choices} onChange={setKind} />
+        <Select label="Condition" value={kind} options={kinds} onChange={setKind} />
         {isSilence && <TextInput label="Silent for" value={silence} onChange={setSilence} />}
         {!isSilence && <NumberInput label={subject.unit ? `Threshold (${subject.unit})` : "Threshold"} step="any" value={threshold} onChange={setThreshold} />}
         {!isSilence && <TextInput label="For" placeholder="0m" value={wait} onChange={setWait} />}
       </div>
-      {!isSilence && !stored && <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={setSurvivesSilence} />}
-      {isSilence && duration !== undefined && duration < 2.5 * subject.cadence && (
+      {!isSilence && survivesSilence !== undefined && (
+        <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={(isOn) => setSurvivesSilence(Boolean(isOn))} />
+      )}
+      {isSilence && duration !== undefined && duration < 2.5 * cadence && (
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
-      {preview.error ? <ErrorNotice error={preview.error} /> : preview.data && <AlertPreview preview={preview.data} cadence={subject.cadence} />}
-      <TextInput label="Name" placeholder={defaultName} value={ownName} onChange={setOwnName} />
-      {stored && name && name !== stored.name && <p class="muted">With a new name, the alert ends if it is firing, and starts over.</p>}
+      {condition && <AlertPreview subject={subject} period={period} condition={condition} cadence={cadence} />}
+      <TextInput label="Name" placeholder={defaultNameOf(subject, kind)} value={ownName} onChange={setOwnName} />
+      {stored && name !== stored.name && <p class="muted">With a new name, the alert ends if it is firing, and starts over.</p>}
     </Form>
   );
 }

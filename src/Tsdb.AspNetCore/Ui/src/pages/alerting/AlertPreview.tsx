@@ -1,44 +1,69 @@
-import { maxPreviewed, type Preview } from "../../alerts/preview";
+import { loadSubject } from "../../alerts/charts";
+import type { Condition, Subject } from "../../alerts/condition";
+import { type Episode, episodesOf, meets } from "../../alerts/episodes";
+import { scaled } from "../../alerts/scales";
 import { splitLabels } from "../../promql/labels";
+import type { Interval } from "../../series/grid";
 import type { Series } from "../../series/response";
 import { colorOf } from "../../series/styles";
 import { humanizeDuration } from "../../text/duration";
 import { formatValue, pluralize } from "../../text/numbers";
+import { useRequest } from "../../widgets/hooks";
+import { ErrorNotice } from "../../widgets/Notice";
 import { Episodes, minuteOf } from "./Episodes";
 
 const maxListed = 4;
+const maxPreviewed = 50;
 
-export function AlertPreview({ preview, cadence }: { preview: Preview; cadence: number }) {
-  const { condition, grid, series, episodes, isTruncated } = preview;
-  if (!series.length) return <p role="status">The time range has no numbers to preview.</p>;
-  const { differing } = splitLabels(series.map(({ labels }) => labels));
-  const outcome = episodes.length ? `Would have fired ${pluralize(episodes.length, "time")}` : "Would not have fired";
+/** The past of a last value can be replayed. That of a figure over the range cannot, so only the present is shown. */
+export function AlertPreview({ subject, period, condition, cadence }: { subject: Subject; period: Interval; condition: Condition; cadence: number }) {
+  const { kind, threshold } = condition;
+  const isReplayed = kind === "silent" || (subject.reduce ?? "last") === "last";
+  const whole_bins = kind === "below" && subject.reduce !== "sum" ? "true" : undefined;
+  const change = { whole_bins, limit: maxPreviewed, ...(isReplayed && { form: subject.form ?? "lines", keep_bins: "true" }) };
+  const load = async (signal: AbortSignal) => ({ ...(await loadSubject(subject, period, change, signal)), isReplayed });
+  const { data, error } = useRequest(load, [JSON.stringify(change)]);
+  if (error || data?.isReplayed !== isReplayed) return <ErrorNotice error={error} />;
+  if (!data.series.length) return <p role="status">The time range has no numbers to preview.</p>;
+
+  const factor = Number(subject.scale ?? 1);
+  const series = data.series.map((one) => ({ ...one, values: one.values.map((value) => scaled(value, factor)) }));
+  const episodes = series.flatMap((one) => episodesOf(one, period.end, condition)).sort((a, b) => b.start - a.start);
+  const holding = series.filter(({ reduced }) => meets(scaled(reduced, factor), condition)).length;
+  const past = episodes.length ? `Would have fired ${pluralize(episodes.length, "time")}` : "Would not have fired";
+  const outcome = isReplayed ? past : `The condition holds for ${holding} of ${series.length} series`;
+  const isCoarse = data.step > cadence && series.some(({ isOfSamples }) => !isOfSamples);
   return (
     <div class="alert-preview">
-      <strong role="status">{condition.kind !== "silent" && Number.isNaN(condition.threshold) ? "Enter a threshold" : outcome}</strong>
-      <Sketch {...preview} />
-      <div class="row muted">
-        <span class="grow">{minuteOf(grid.start)}</span>
-        {minuteOf(grid.end)}
-      </div>
-      <Episodes episodes={episodes} names={differing} limit={maxListed} open="to the end" />
-      {isTruncated && <p class="muted">The preview covers {maxPreviewed} series; the alert covers all.</p>}
-      {grid.step > cadence && <p class="muted">The preview checks every {humanizeDuration(grid.step)}, so it may miss shorter changes.</p>}
+      <strong role="status">{kind !== "silent" && Number.isNaN(threshold) ? "Enter a threshold" : outcome}</strong>
+      {isReplayed && (
+        <>
+          <Sketch condition={condition} grid={period} series={series} episodes={episodes} />
+          <div class="row muted">
+            <span class="grow">{minuteOf(period.start)}</span>
+            {minuteOf(period.end)}
+          </div>
+          <Episodes episodes={episodes} names={splitLabels(series.map(({ labels }) => labels)).differing} limit={maxListed} open="to the end" />
+          {isCoarse && <p class="muted">The preview checks every {humanizeDuration(data.step)}, so it may miss shorter changes.</p>}
+        </>
+      )}
+      {data.isTruncated && <p class="muted">The preview covers {maxPreviewed} series; the alert covers all.</p>}
+      {whole_bins && series.some(({ addsUp, ends }) => addsUp && ends) && <p class="muted">A bin counts once it has ended.</p>}
     </div>
   );
 }
 
 /** The values and the threshold, over a band for each episode. */
-function Sketch({ condition: { kind, threshold }, grid, series, episodes }: Preview) {
+function Sketch({ condition: { kind, threshold }, grid, series, episodes }: { condition: Condition; grid: Interval; series: Series[]; episodes: Episode[] }) {
   const drawn = kind === "silent" ? [] : series;
   const numbers = drawn.flatMap(({ values }) => [threshold, ...values]).filter(Number.isFinite);
   const low = numbers.reduce((a, b) => Math.min(a, b), Infinity);
   const high = numbers.reduce((a, b) => Math.max(a, b), -Infinity);
   const x = (time: number) => ((100 * (time - grid.start)) / (grid.end - grid.start)).toFixed(2);
   const y = (value: number) => (high > low ? 5 + (90 * (high - value)) / (high - low) : 50).toFixed(1);
-  const pathOf = ({ times, values }: Series) =>
+  const pathOf = ({ times, values, gaps }: Series) =>
     Array.from(values, (value, i) => {
-      const continues = times[i] - times[i - 1] <= grid.step && Number.isFinite(values[i - 1]);
+      const continues = !gaps.has(i) && Number.isFinite(values[i - 1]);
       return Number.isFinite(value) ? `${continues ? "L" : "M"}${x(times[i])} ${y(value)}` : "";
     }).join("");
   return (

@@ -11,7 +11,7 @@ export function CreateAlert({ chart, ...button }: { chart: ChartSource | undefin
   if (isApplication || isScoped()) return null;
   return (
     <>
-      <Button icon="bell" {...button} disabled={!chart?.queries.length} onClick={() => setOpened(chart)} />
+      <Button icon="bell" {...button} disabled={!chart?.charts.length} onClick={() => setOpened(chart)} />
       {opened && (
         <Dialog title="Create alert" onClose={() => setOpened(undefined)}>
           <LazyEditor chart={opened} />

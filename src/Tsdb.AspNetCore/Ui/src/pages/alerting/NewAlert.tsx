@@ -1,12 +1,11 @@
 import type { ChartSource } from "../../alerts/charts";
 import { canChangeRules, hasRulerApi } from "../../api/ruler";
 import { useRequest } from "../../widgets/hooks";
-import { lazy } from "../../widgets/lazy";
 import { AlertEditor } from "./AlertEditor";
 import { Loading } from "./Loading";
 import { RulerOff } from "./RulerOff";
 
-/** Shows the editor for the chart's language, if the server and the user can store a rule. */
+/** Shows the editor, if the server and the user can store a rule. */
 export function NewAlert({ chart }: { chart: ChartSource }) {
   const { data: isEnabled, error } = useRequest(hasRulerApi, []);
   if (isEnabled === undefined) return <Loading error={error} />;
@@ -17,7 +16,5 @@ export function NewAlert({ chart }: { chart: ChartSource }) {
         Creating an alert needs the permission <code>rules</code>. Sign in with a token that has it.
       </p>
     );
-  return chart.sql ? <LazySqlEditor chart={chart} /> : <AlertEditor chart={chart} />;
+  return <AlertEditor chart={chart} />;
 }
-
-const LazySqlEditor = lazy(async () => (await import("./SqlAlertEditor")).SqlAlertEditor);

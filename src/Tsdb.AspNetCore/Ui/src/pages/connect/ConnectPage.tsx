@@ -1,4 +1,4 @@
-import { access } from "../../api/status";
+import { access, canIngest } from "../../api/status";
 import { metricText } from "../../promql/selectors";
 import { view } from "../../state/url";
 import { second } from "../../text/duration";
@@ -17,7 +17,7 @@ export function ConnectPage() {
   return (
     <div class="connect">
       <nav aria-label="Clients">
-        <Link to={{ page: "upload", tab: "" }}>Upload a file</Link>
+        {canIngest() && <Link to={{ page: "upload", tab: "" }}>Upload a file</Link>}
         {all.map(([tab, client]) => (
           <Link key={tab} to={{ tab }} isCurrent={tab === selected}>
             {client.name}

@@ -1,6 +1,7 @@
 import { useState } from "preact/hooks";
 import { createDashboard, type Dashboard, isStored, listDashboards, type Panel, readDashboard, replaceDashboard } from "../../api/dashboards";
 import { defaultDatabase, listDatabases } from "../../api/influx";
+import { withNewKey } from "../../dashboards/layout";
 import { panelStatements, statementsOf } from "../../dashboards/statementsOf";
 import { allValues, usedBy } from "../../sql/selections";
 import { navigate, utc, view } from "../../state/url";
@@ -15,6 +16,7 @@ import { targetsOf } from "../query/model/evaluate";
 import { distribution } from "../query/model/presentation";
 import { result } from "../query/model/runner";
 import { Select } from "./editing/inputs";
+import { draftOf, edited, setDraftOf } from "./editing/useDraft";
 import { canEdit } from "./navigation";
 import { periodOf, periodsAfterAdding, storedPeriod } from "./periods";
 
@@ -74,11 +76,15 @@ function AddDialog({ onClose }: { onClose: () => void }) {
   // Others may rely on whether a dashboard follows the clock, so that never changes by default.
   const mustChoose = before && (before.end === undefined) !== (end === undefined);
   const add = async ({ title, dashboardTitle, period = "0" }: Record<string, string>) => {
-    const present = id === undefined ? undefined : await readDashboard(id);
-    const base: Dashboard = present?.dashboard ?? { formatVersion: 1, title: dashboardTitle, panels: [] };
+    const draft = id === undefined ? undefined : draftOf(id);
+    const present = id === undefined ? undefined : (draft?.base ?? (await readDashboard(id)));
+    const base: Dashboard = draft?.dashboard ?? present?.dashboard ?? { formatVersion: 1, title: dashboardTitle, panels: [] };
     const chosen = periods[Number(period)];
-    const dashboard = await withPanel(chosen === before ? base : { ...base, ...storedPeriod(chosen) }, currentPanel(title));
-    const saved = await (present ? replaceDashboard(present, dashboard) : createDashboard(dashboard));
+    const dashboard = await withPanel(chosen === before ? base : { ...base, ...storedPeriod(chosen) }, withNewKey(currentPanel(title)));
+
+    // Saving would conflict with the draft, so the panel joins that.
+    if (draft) setDraftOf(draft.base.id, edited(draft, dashboard));
+    const saved = draft?.base ?? (await (present ? replaceDashboard(present, dashboard) : createDashboard(dashboard)));
     navigate({ page: "dashboards", tab: saved.id, db: "", sql: false, queries: [""], variables: [] });
   };
   return (

@@ -3,7 +3,8 @@ import { readDashboard, type SavedDashboard } from "../../api/dashboards";
 import { withKeys } from "../../dashboards/layout";
 import { replaceView, view } from "../../state/url";
 import { Link } from "../../widgets/Button";
-import { ErrorNotice } from "../../widgets/Notice";
+import { ErrorNotice, Notice } from "../../widgets/Notice";
+import { draftOf, unsavedDrafts } from "./editing/useDraft";
 import { listView, viewOf } from "./navigation";
 
 export const DashboardsPage = () => <Loader key={view.value.tab} id={view.value.tab} />;
@@ -21,7 +22,10 @@ function Loader({ id }: { id: string }) {
       if (!hasRange) replaceView({ range, end: view.peek().end ?? end, live: view.peek().live ?? live });
       setSaved({ ...loaded, dashboard: withKeys(loaded.dashboard) });
     };
-    if (id) readDashboard(id, request.signal).then(show, setError);
+
+    // A draft stays in reach even if its dashboard has been deleted.
+    const fail = (thrown: Error) => (draftOf(id) ? setSaved(draftOf(id)?.base) : setError(thrown));
+    if (id) readDashboard(id, request.signal).then(show, fail);
     import("./views").then(setViews, setError);
     return () => request.abort();
   }, []);
@@ -33,5 +37,17 @@ function Loader({ id }: { id: string }) {
       </>
     );
   if (!views) return null;
-  return id ? saved && <views.DashboardView saved={saved} onSaved={setSaved} /> : <views.DashboardList />;
+  if (id) return saved && <views.DashboardView saved={saved} onSaved={setSaved} />;
+  return (
+    <>
+      {unsavedDrafts().map(({ base, dashboard }) => (
+        <Notice key={base.id} kind="warning" title="Unsaved changes">
+          <Link to={viewOf(base.id, dashboard)}>
+            Continue editing <bdi>{dashboard.title}</bdi>
+          </Link>
+        </Notice>
+      ))}
+      <views.DashboardList />
+    </>
+  );
 }

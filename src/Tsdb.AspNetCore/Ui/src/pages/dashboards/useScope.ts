@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
 import type { Dashboard } from "../../api/dashboards";
 import { findDatabase } from "../../api/schema";
-import { loadSampleInterval, minSampleInterval, type Scope, sampledSelectors } from "../../dashboards/loading";
+import type { Scope } from "../../dashboards/loading";
 import { loadOptions } from "../../dashboards/options";
 import { statementsOf } from "../../dashboards/statementsOf";
 import { bind } from "../../dashboards/variables";
@@ -9,7 +9,7 @@ import { view } from "../../state/url";
 import { second } from "../../text/duration";
 import { retryUntilSuccess, useRequest } from "../../widgets/hooks";
 
-/** Returns the same scope until its content changes. Panels do not wait for the sample interval: they reload if it is longer than assumed. */
+/** Returns the same scope until its content changes. */
 export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; database?: string; isLoading: boolean; error?: Error } {
   const { variables = [], panels } = dashboard;
   const { range, end, variables: inUrl, db } = view.value;
@@ -33,15 +33,9 @@ export function useScope(dashboard: Dashboard, round: number): { scope?: Scope; 
   );
   const data = bound?.all;
   const bindings = useMemo(() => (variables.length ? data : new Map()), [JSON.stringify(variables.length ? data && [...data] : [])]);
-  const selectors = useMemo(() => (bindings ? sampledSelectors(panels, bindings) : []), [panels, bindings]);
-  const { data: sampleInterval = minSampleInterval } = useRequest(
-    (signal) => loadSampleInterval(selectors, end, signal),
-    [selectors.join(), end, live, round],
-    { every: live },
-  );
   const scope = useMemo(
-    () => (bindings && database !== undefined ? { bindings, database, range, end, live, sampleInterval, round } : undefined),
-    [bindings, database, range, end, live, sampleInterval, round],
+    () => (bindings && database !== undefined ? { bindings, database, range, end, live, round } : undefined),
+    [bindings, database, range, end, live, round],
   );
   return { scope, database: statements.length ? database : undefined, isLoading: variables.length > 0 && bound?.selection !== selection, error };
 }

@@ -5,14 +5,14 @@ import { describe } from "../../alerts/wording";
 import type { Rule, RuleGroup } from "../../api/monitoring";
 import { canChangeRules, chartNamespace } from "../../api/ruler";
 import { labelsText, toLabels, without } from "../../promql/labels";
-import { newQueryView } from "../../state/view";
 import { humanizeDuration, minute, second } from "../../text/duration";
-import { Button, Link } from "../../widgets/Button";
+import { Button } from "../../widgets/Button";
 import { Dialog } from "../../widgets/Dialog";
 import { useRequest } from "../../widgets/hooks";
 import { lazy } from "../../widgets/lazy";
 import { ErrorNotice } from "../../widgets/Notice";
 import { Episodes } from "../alerting/Episodes";
+import { ChartLink } from "./ChartLink";
 
 const maxListed = 20;
 
@@ -24,12 +24,12 @@ export function ChartRule({ alert, group }: { alert: ChartAlert; group: RuleGrou
   return (
     <>
       <p>
-        <bdi>{describe(alert, alert.condition)}</bdi>
+        <bdi>{describe(alert.subject, alert.condition)}</bdi>
       </p>
       <details onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary class="muted">Past firings</summary>
         {isOpen && <Firings rule={group.rules[0]} interval={group.interval * second} />}
-        {isOpen && <Link to={{ ...newQueryView, queries: [alert.query], end: undefined }}>Open the chart</Link>}
+        {isOpen && <ChartLink subject={alert.subject}>Open the chart</ChartLink>}
       </details>
     </>
   );

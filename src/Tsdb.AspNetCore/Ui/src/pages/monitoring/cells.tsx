@@ -7,6 +7,7 @@ import { formatSeconds } from "../../text/numbers";
 import { formatTime } from "../../text/time";
 import { Link } from "../../widgets/Button";
 import { useNow } from "../../widgets/hooks";
+import { ChartLink } from "./ChartLink";
 import { parseEventTime } from "./listing";
 
 export function LabelChips({ labels = {}, omit }: { labels?: LabelMap; omit?: string }) {
@@ -42,13 +43,11 @@ export function Ago({ time }: { time: string }) {
 /** The duration of a scrape or evaluation that may not have happened yet. */
 export const durationOf = (time: string, seconds: number) => (parseEventTime(time) ? formatSeconds(seconds) : "–");
 
-export const Expression = ({ rule }: { rule: Rule }) => (
-  <p>
-    <Link to={{ ...newQueryView, queries: [rule.query], end: undefined, ...(rule.db && { sql: true, db: rule.db, display: "table" }) }}>
-      <code>{rule.query}</code>
-    </Link>
-  </p>
-);
+export function Expression({ rule: { query, db, chart } }: { rule: Rule }) {
+  const code = <code>{query}</code>;
+  const view = { ...newQueryView, queries: [query], end: undefined, ...(db && ({ sql: true, db, display: "table" } as const)) };
+  return <p>{chart ? <ChartLink subject={{ ...chart, query }}>{code}</ChartLink> : <Link to={view}>{code}</Link>}</p>;
+}
 
 export const RuleDefinition = ({ rule }: { rule: Rule }) => (
   <>

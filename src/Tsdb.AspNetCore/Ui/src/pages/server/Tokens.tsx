@@ -44,9 +44,13 @@ const itemsOf = (list: string) => (list ? list.split(",").map((item) => item.tri
 export function Tokens() {
   const { data: response, error, reload } = useRequest((signal) => getEnvelope<Token[]>(path, signal), [], retryUntilSuccess);
   const tokens = response?.data;
-  const [isCreating, setCreating] = useState(false);
+  const [dialog, setDialog] = useState<"form" | "secret">();
   const [tokenToRevoke, setTokenToRevoke] = useState<string>();
   const isAuthDisabled = !access.value?.name && tokens?.length === 0;
+  const showSecret = () => {
+    setDialog("secret");
+    reload();
+  };
   const revoke = async () => {
     await call("DELETE", path, { name: tokenToRevoke });
     setTokenToRevoke(undefined);
@@ -57,7 +61,7 @@ export function Tokens() {
       title="Access tokens"
       description="Tokens authenticate clients and grant permissions, for all data or only for some databases and labels."
       actions={
-        <Button icon="plus" disabled={!tokens} onClick={() => setCreating(true)}>
+        <Button icon="plus" disabled={!tokens} onClick={() => setDialog("form")}>
           New token
         </Button>
       }
@@ -86,9 +90,13 @@ export function Tokens() {
           ]}
         />
       ) : null}
-      {isCreating && (
-        <Dialog title="New token" onClose={() => setCreating(false)}>
-          <NewToken isFirst={isAuthDisabled} onCreated={reload} />
+      {dialog && (
+        <Dialog
+          title="New token"
+          question={dialog === "secret" ? "Have you copied the secret? It is not shown again." : undefined}
+          onClose={() => setDialog(undefined)}
+        >
+          <NewToken isFirst={isAuthDisabled} onCreated={showSecret} />
         </Dialog>
       )}
       {tokenToRevoke && (
@@ -159,7 +167,7 @@ function NewToken({ isFirst, onCreated }: { isFirst: boolean; onCreated: () => v
         </>
       ) : (
         <>
-          <fieldset class="row">
+          <fieldset class="row wrapping">
             <legend>Permissions</legend>
             {permissions.map((permission) => (
               <label key={permission} class="row">

@@ -49,14 +49,18 @@ function Overlapping({ report, draft, hasGrown }: Extract<Transfer, { state: "ov
         {describeRows(stored)}.
       </p>
       <p>
-        Replace them to correct an earlier import. The file differs from them in {pluralize(stored.changedValues, "value")}. For another device's file, go back
-        and choose another table.
+        {isAdmin()
+          ? "Replace them to correct an earlier import."
+          : "Your token cannot delete them: to correct an earlier import, an administrator must replace them."}{" "}
+        The file differs from them in {pluralize(stored.changedValues, "value")}. For another device's file, go back and choose another table.
       </p>
       <div class="row wrapping">
-        <Button class="primary dangerous" disabled={!isAdmin()} onClick={() => startReplacing(draft, report)}>
-          Replace {atLeast}
-          {pluralize(stored.rows, "row")}
-        </Button>
+        {isAdmin() && (
+          <Button class="primary dangerous" onClick={() => startReplacing(draft, report)}>
+            Replace {atLeast}
+            {pluralize(stored.rows, "row")}
+          </Button>
+        )}
         {stored.changedValues ? (
           <>
             <Button onClick={() => startAdding(draft, "overwrite")}>Overwrite {pluralize(stored.changedValues, "value")}</Button>
@@ -65,7 +69,7 @@ function Overlapping({ report, draft, hasGrown }: Extract<Transfer, { state: "ov
         ) : (
           add
         )}
-        {!isAdmin() && <p class="muted">Replacing needs the admin permission.</p>}
+        <p class="muted">Without replacing, the stored rows at other times stay.</p>
       </div>
     </Card>
   );

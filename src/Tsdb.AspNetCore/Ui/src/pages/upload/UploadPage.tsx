@@ -1,3 +1,4 @@
+import { useEffect, useRef } from "preact/hooks";
 import { serverUrl } from "../../api/client";
 import { access, canIngest } from "../../api/status";
 import { formatBytes } from "../../text/numbers";
@@ -8,6 +9,11 @@ import { Preview } from "./Preview";
 import { choose, type Draft, draft, transfer } from "./state";
 
 export function UploadPage() {
+  // Each step removes the button that led to it, and with it the focus.
+  const step = useRef<HTMLDivElement>(null);
+  useEffect(() => {
+    if (draft.value) step.current?.focus({ preventScroll: true });
+  }, [draft.value?.file, transfer.value?.state]);
   if (access.value && !canIngest()) return <Notice kind="warning">Uploading a file needs the write or ingest permission.</Notice>;
   return (
     <div class="upload stack">
@@ -17,7 +23,9 @@ export function UploadPage() {
       >
         <FilePicker file={draft.value?.file} />
       </Card>
-      {draft.value && <Step {...draft.value} />}
+      <div class="stack" ref={step} tabIndex={-1}>
+        {draft.value && <Step {...draft.value} />}
+      </div>
     </div>
   );
 }

@@ -1,5 +1,6 @@
 // The state is outside the components, so that an import continues while another page is shown.
 import { signal } from "@preact/signals";
+import { ownDatabase } from "../../api/status";
 import { importTable, type TableReport } from "../../api/tables";
 import { view } from "../../state/url";
 import { initialMapping, type Mapping, queryOf } from "./mapping";
@@ -26,7 +27,7 @@ addEventListener("beforeunload", (event) => {
 });
 
 export async function choose(file: File) {
-  const db = draft.value?.mapping.options.db || view.value.db || "home";
+  const db = draft.value?.mapping.options.db || view.value.db || (ownDatabase() ?? "home");
   draft.value = undefined;
   transfer.value = undefined;
   const advice = await adviceFor(file).catch(() => ({ text: "It is a directory, or cannot be read." }));

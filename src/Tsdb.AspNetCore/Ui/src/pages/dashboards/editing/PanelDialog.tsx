@@ -1,5 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import type { Panel, PanelQuery, PanelType, Reduction } from "../../../api/dashboards";
+import { translateQuery } from "../../../api/translateQuery";
 import { checkedOptions } from "../../../dashboards/checkedOptions";
 import { columns, heightOf, maxHeight, minHeight, widthOf } from "../../../dashboards/layout";
 import type { Scope } from "../../../dashboards/loading";
@@ -76,6 +77,15 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
     setPicks({ count: picks.count + 1, title: field });
   };
 
+  // A query without a translation stays, since it may have been typed for the new language.
+  const setLanguage = async (language: Panel["language"]) => {
+    set({ language });
+    const translate = (query: string) => translateQuery(query, language === "sql", panel.database ?? scope.database);
+    const texts = new Map(await Promise.all((panel.queries ?? []).map(async ({ query }) => [query, await translate(query)] as const)));
+    setPanel((now) => ({ ...now, queries: now.queries?.map((one) => ({ ...one, query: (now.language === language && texts.get(one.query)) || one.query })) }));
+    setPicks((before) => ({ ...before, count: before.count + 1 }));
+  };
+
   const apply = () => {
     const result = cleaned(panel);
     if (hasQueries && !result.queries?.length) throw new Error("Enter a query.");
@@ -92,7 +102,7 @@ export function PanelDialog({ panel: initial, scope, onApply, onClose }: Props) 
             <div key={`title ${picks.count}`} class="fields">
               <TextInput label="Title" value={panel.title} onChange={(title = "") => set({ title })} />
               <Select label="Type" value={panel.type} options={types as [PanelType, string][]} onChange={(type) => set({ type })} />
-              {hasQueries && <LanguageSelect unset="PromQL or InfluxQL" value={panel.language} onChange={(language) => set({ language })} />}
+              {hasQueries && <LanguageSelect unset="PromQL or InfluxQL" value={panel.language} onChange={setLanguage} />}
             </div>
             {panel.type === "text" && description}
             {!hasQueries && source}

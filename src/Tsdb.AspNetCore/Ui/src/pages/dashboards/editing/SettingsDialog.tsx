@@ -117,7 +117,7 @@ const VariableFields = ({ variable, set, onRemove }: { variable: Variable; set: 
     ) : (
       <TextInput key="values" label="Fixed values" placeholder="a, b" value={variable.values?.join(", ")} onChange={(text) => set({ values: listOf(text) })} />
     )}
-    <TextInput label="Default" value={variable.default?.join(", ")} onChange={(text) => set({ default: listOf(text) })} />
+    <TextInput label="Default" value={variable.default?.join(", ")} onChange={(text) => set({ default: variable.multiple || !text ? listOf(text) : [text] })} />
     <div class="row">
       <Checkbox label="Multiple" value={variable.multiple} onChange={(multiple) => set({ multiple })} />
       <Checkbox label="Hidden" value={variable.hidden} onChange={(hidden) => set({ hidden })} />

@@ -29,11 +29,15 @@ addEventListener("beforeunload", (event) => {
   if (Object.values(drafts.value).some(hasChanges)) event.preventDefault();
 });
 
-/** The draft is defined while the dashboard is being edited. */
-export function useDraft({ id }: SavedDashboard): [Draft | undefined, (draft: Draft | undefined) => void] {
-  const key = `${tenant.value}/${id}`;
-  const set = (draft: Draft | undefined) => {
-    drafts.value = { ...drafts.value, [key]: draft };
-  };
-  return [drafts.value[key], set];
+const keyOf = (id: string) => `${tenant.value}/${id}`;
+
+/** Defined while the dashboard is being edited. */
+export const draftOf = (id: string) => drafts.value[keyOf(id)];
+
+export function setDraftOf(id: string, draft: Draft | undefined) {
+  drafts.value = { ...drafts.value, [keyOf(id)]: draft };
 }
+
+export const unsavedDrafts = () => Object.values(drafts.value).flatMap((draft) => (draft && hasChanges(draft) ? draft : []));
+
+export const useDraft = ({ id }: SavedDashboard) => [draftOf(id), (draft: Draft | undefined) => setDraftOf(id, draft)] as const;

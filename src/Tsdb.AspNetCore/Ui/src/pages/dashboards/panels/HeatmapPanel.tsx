@@ -15,11 +15,10 @@ export function HeatmapPanel({ panel, data }: BodyProps) {
   const shown = all.find(hasObservations) ?? all.at(0);
   const scene = useMemo(() => {
     const series = data.responses.flatMap((response) => response.series);
-    const counted = shown ? undefined : countedHeatmap(series, data.grid);
-    const heatmap = shown ? heatmapOf(shown, data.grid) : counted?.heatmap;
+    const heatmap = shown ? heatmapOf(shown, data.grid) : countedHeatmap(series, data.grid);
     const unit = unitOf(panel);
     const converted = heatmap && unit && { ...heatmap, boundUnit: unit, bounds: heatmap.bounds.map((bound) => bound * factorOf(panel)) };
-    return heatmap && heatScene(converted ?? heatmap, counted?.grid ?? data.grid);
+    return heatmap && heatScene(converted ?? heatmap, data.grid);
   }, [data, panel.unit, panel.scale]);
   if (!scene?.heatmap) return <p class="panel-message muted">A heatmap needs numbers or histograms.</p>;
   return (
@@ -33,7 +32,7 @@ export function HeatmapPanel({ panel, data }: BodyProps) {
           ))}
         </span>
         {formatValue(scene.heatmap.maxCount, scene.heatmap.countUnit, 3)}
-        {!shown && ` values per ${humanizeDuration(scene.grid.step)}`}
+        {!shown && ` values per ${humanizeDuration(scene.heatmap.grid.step)}`}
         {shown && all.length > 1 && <span title={labelsText(shown.labels)}>1 of {all.length} histograms; sum by (le) combines them</span>}
       </div>
     </>

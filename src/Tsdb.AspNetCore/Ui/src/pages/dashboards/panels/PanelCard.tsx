@@ -1,13 +1,15 @@
 import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
+import { chartZone, expandQuery } from "../../../api/charts";
 import type { Panel } from "../../../api/dashboards";
 import { columns, heightOf, widthOf } from "../../../dashboards/layout";
 import { isOutage, loadPanel, requestOf, type Scope } from "../../../dashboards/loading";
 import { invalidPatterns } from "../../../dashboards/overrides";
 import { panelStep } from "../../../dashboards/steps";
-import { interpolateQuery, interpolateText } from "../../../dashboards/variables";
+import { interpolateText, variablesFor } from "../../../dashboards/variables";
 import { hasRows } from "../../../influxql/rows";
 import { maxLines } from "../../../series/lines";
+import { selectionsOf } from "../../../sql/selections";
 import { isWide } from "../../../state/preferences";
 import { navigate, utc } from "../../../state/url";
 import { maxQueries, newQueryView } from "../../../state/view";
@@ -44,7 +46,7 @@ const minHeightForNotes = 4;
 export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope; tools?: ComponentChildren }) {
   const { bindings, live, round } = scope;
   const step = panelStep(panel, scope.range, isWide.value ? (innerWidth * widthOf(panel)) / columns : innerWidth);
-  const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step]);
+  const request = useMemo(() => requestOf(panel, scope, step), [panel, scope, step, chartZone()]);
   const key = JSON.stringify(request);
   const load = async (signal: AbortSignal) => ({ ...(await loadPanel(request, signal)), key, round, loadedAt: Date.now() });
   const { data: last, error } = useRequest(load, [key, live, round], { every: live });
@@ -54,8 +56,8 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   // The last values are still of use during an outage, but only under the title that they belong to.
   const isStale = last?.key === key && error && isOutage(error);
 
-  // After a change of the panel's type, the values of one instant cannot be graphed while the range loads.
-  const data = request.step && last?.grid.start === last?.grid.end ? undefined : last;
+  // After a change of the panel's type, figures cannot be graphed while the points load.
+  const data = request.isGraph && !last?.isGraph ? undefined : last;
   const listsRows = panel.type === "table" && !panel.reduce && data?.responses.every(({ tables }) => tables) && hasRows(data.responses);
   const Body = listsRows ? RowsPanel : bodies[panel.type];
   const hasContent = panel.type === "text" || listsRows || data?.responses.some((response) => response.series.length);
@@ -65,18 +67,19 @@ export function PanelCard({ panel, scope, tools }: { panel: Panel; scope: Scope;
   const title = interpolateText(panel.title, bindings);
   const notes = [...(panel.notes ?? []), ...invalidPatterns(panel).map((pattern) => `An override is ignored: ${pattern} is not a regular expression.`)];
   const warnings = new Set([...notes, ...(data?.responses.flatMap((response) => response.warnings) ?? [])]);
-  const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated), 0) ?? 0;
+  const count = data?.responses.reduce((sum, { series, isTruncated }) => sum + series.length + Number(isTruncated ?? 0), 0) ?? 0;
   if (count > maxLines && !listsRows) warnings.add(`Only ${maxLines} series are shown. Aggregate the query, or narrow it.`);
   const hasRoomForAlert = panel.type === "timeseries" || (isWide.value && widthOf(panel) >= 4); // the button would displace a small panel's title
-  const explore = () => {
-    const queries = (panel.queries ?? []).slice(0, maxQueries).map(({ query }) => (request.sql ? query : interpolateQuery(query, bindings)));
+  const explore = async () => {
+    const [charts, sql] = [request.charts.slice(0, maxQueries), panel.language === "sql"];
+    const queries = await Promise.all(charts.map((chart) => (chart.variables && !sql ? expandQuery(chart).catch(() => chart.query) : chart.query)));
     navigate({
       ...newQueryView,
       queries,
-      sql: request.sql,
-      variables: request.variables,
-      db: request.database,
-      display: request.step ? "chart" : "table",
+      sql,
+      variables: sql ? selectionsOf(variablesFor(queries, bindings)) : [],
+      db: panel.database ?? scope.database,
+      display: request.isGraph || (panel.reduce && panel.reduce !== "last") ? "chart" : "table",
       stack: Boolean(panel.stack),
       log: Boolean(panel.log),
     });

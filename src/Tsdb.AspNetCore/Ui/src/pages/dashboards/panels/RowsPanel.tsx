@@ -1,12 +1,12 @@
 import { useMemo } from "preact/hooks";
 import { fieldResolver } from "../../../dashboards/overrides";
 import { displayOf, displayOfLabel } from "../../../dashboards/values";
-import { mergedRows, timeKey } from "../../../influxql/rows";
+import { mergedRows } from "../../../influxql/rows";
 import { isNumber } from "../../../influxql/tables";
 import type { Cell } from "../../../series/response";
 import { utc } from "../../../state/url";
 import { formatCount } from "../../../text/numbers";
-import { formatTime } from "../../../text/time";
+import { formatExactTime } from "../../../text/time";
 import { VirtualTable } from "../../../widgets/VirtualTable";
 import { maxRows } from "../../query/model/evaluate";
 import { arranged, columnOf } from "./columns";
@@ -27,19 +27,20 @@ export function RowsPanel({ panel, bindings, data }: BodyProps) {
       const display = (row: Row) => {
         const cell = cellOf(row);
         if (cell === null) return { text: field.noValue ?? "" };
-        if (key === timeKey) return { text: formatTime(Number(cell), data.areDates || utc.value) };
-        if (type === "timestamp") return { text: formatTime(Date.parse(String(cell)), data.areDates || utc.value) };
+        if (type === "timestamp") return { text: formatExactTime(String(cell), data.areDates || utc.value) };
 
-        // Without a unit, a number may be an identifier, so it is not rounded.
+        // Without a unit, a number may be an identifier, so only a long fraction is rounded.
         if (typeof cell !== "number") return displayOfLabel(String(cell), field);
         const shown = displayOf(cell, field, undefined, utc.value);
-        return field.unit || field.scale || field.mappings ? shown : { ...shown, text: String(cell) };
+        return field.unit || field.scale || field.mappings
+          ? shown
+          : { ...shown, text: String(Number.isInteger(cell) ? cell : Number(cell.toPrecision(Math.max(6, cell.toFixed(2).length - 1)))) };
       };
       const sortBy = (row: Row) => {
         if (type === "timestamp") return Date.parse(String(cellOf(row)));
         return isNumeric ? Number(cellOf(row) ?? NaN) : String(cellOf(row) ?? "");
       };
-      return { ...columnOf(key, field, rows.slice(0, maxRows), display), isNumber: isNumeric && key !== timeKey, sortBy };
+      return { ...columnOf(key, field, rows.slice(0, maxRows), display), isNumber: isNumeric, sortBy };
     });
     return { rows, ...arranged(columns, panel, columns.find((_, i) => panel.sortBy === `#${i + 1}`)?.key) };
   }, [panel, bindings, data, utc.value]);

@@ -1,7 +1,7 @@
 import { useMemo } from "preact/hooks";
 import { fieldResolver } from "../../../dashboards/overrides";
 import { columnKeyOf, labelKeyOf, numberedColumn, type Row, rowsOf } from "../../../dashboards/rows";
-import { displayOfLabel, displayOfLine, reduced } from "../../../dashboards/values";
+import { displayOfLabel, displayOfLine } from "../../../dashboards/values";
 import { interpolateText } from "../../../dashboards/variables";
 import { countValues } from "../../../promql/labels";
 import type { Line } from "../../../series/lines";
@@ -39,11 +39,11 @@ export function TablePanel(props: BodyProps) {
             return line ? present(line) : missing;
           };
         const shown = (line: Line) => {
-          const value = displayOfLine(line, panel.reduce, field, utc.value);
+          const value = displayOfLine(line, field, utc.value);
           return line.latest?.isOverdue ? { text: `${value.text} (ended)` } : value;
         };
         const display = ofLine(shown, { text: field.noValue ?? formatValue(NaN) });
-        return { ...columnOf(key, field, rows, display), isNumber: true, sortBy: ofLine((line) => line.text ?? reduced(line, panel.reduce), NaN) };
+        return { ...columnOf(key, field, rows, display), isNumber: true, sortBy: ofLine((line) => line.text ?? line.reduced, NaN) };
       });
     });
     return { rows, ...arranged([...labelColumns, ...valueColumns], panel, numberedColumn(lines, panel.sortBy)) };

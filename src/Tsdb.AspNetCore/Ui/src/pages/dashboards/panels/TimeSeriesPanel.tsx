@@ -3,11 +3,9 @@ import { Chart } from "../../../chart/Chart";
 import { highlightedLineId } from "../../../chart/cursor";
 import { Swatch } from "../../../chart/Swatch";
 import { lineScene } from "../../../chart/scene";
-import { addsUpSteps } from "../../../dashboards/steps";
 import { traceOf } from "../../../dashboards/traces";
 import { factorOf } from "../../../dashboards/units";
 import { nameLabel } from "../../../promql/labels";
-import { stepCount, timeAt } from "../../../series/grid";
 import { assignStyles, colorCount, gray, styleCount } from "../../../series/styles";
 import { utc } from "../../../state/url";
 import { humanizeDuration } from "../../../text/duration";
@@ -54,19 +52,14 @@ export function TimeSeriesPanel(props: BodyProps) {
   }, [styled, isolated]);
   const onRight = new Set(scene.traces.filter(({ axis }) => axis !== scene.axis).map(({ line }) => line.id));
 
-  // The first and the last bar reach beyond their time.
-  const { grid } = data;
-  const [first, last] = [timeAt(grid, 0) - grid.step / 2, timeAt(grid, stepCount(grid) - 1) + grid.step / 2];
-  const interval = scene.traces.some(({ hasBars }) => hasBars) ? { start: Math.min(grid.start, first), end: Math.max(grid.end, last) } : grid;
-
   // Only the first entries of a long legend are visible, so the most prominent come first.
   const entries = styled.filter(({ style }) => style !== gray);
   if (entries.length > colorCount) entries.sort((a, b) => b.line.prominence - a.line.prominence);
   return (
     <>
-      <Chart scene={scene} interval={interval} areDates={data.areDates} onZoom={zoomTo} onBack={zoomBack} />
+      <Chart scene={scene} interval={data.grid} areDates={data.areDates} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
-        {addsUpSteps(panel) && <span class="muted">Per {humanizeDuration(data.interval)}:</span>}
+        {data.responses.some(({ isPerStep }) => isPerStep) && <span class="muted">Per {humanizeDuration(data.step)}:</span>}
         {entries.map(({ line, name, style, color, isHidden, isNegative }) => (
           <button
             key={line.id}

@@ -1,5 +1,5 @@
 import { themedColor } from "../../../dashboards/colors";
-import { displayOf, displayOfLine, gaugeRange, reduced } from "../../../dashboards/values";
+import { displayOf, displayOfLine, gaugeRange } from "../../../dashboards/values";
 import { cssColor } from "../../../series/styles";
 import { utc } from "../../../state/url";
 import { clamp } from "../../../text/numbers";
@@ -15,11 +15,11 @@ export function useReadings(props: BodyProps) {
   const { panel } = props;
   const lines = useLines(props).filter(({ field }) => !field.hidden);
   lines.sort((a, b) => Number(a.latest?.isOverdue ?? false) - Number(b.latest?.isOverdue ?? false));
-  const values = lines.map((line) => reduced(line, panel.reduce));
+  const values = lines.map((line) => line.reduced);
   return lines.map(({ id, name, field, unit, position, latest }, i) => {
     const [low, high] = gaugeRange(field, values);
     const fractionOf = (value: number) => clamp((value - low) / (high - low), 0, 1) || 0;
-    const { text, color } = displayOfLine(lines[i], panel.reduce, field, utc.value);
+    const { text, color } = displayOfLine(lines[i], field, utc.value);
     const isNamed = lines.length > 1 || Boolean(panel.queries?.[position]?.legend) || field.name !== field.originalName;
     return {
       id,

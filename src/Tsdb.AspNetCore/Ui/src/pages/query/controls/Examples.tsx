@@ -1,4 +1,4 @@
-import { queryRange } from "../../../api/queries";
+import { queryChart } from "../../../api/charts";
 import { Thumbnail } from "../../../chart/Thumbnail";
 import { metricText } from "../../../promql/selectors";
 import { gridFor, stepFor } from "../../../series/grid";
@@ -37,25 +37,26 @@ export function Examples({ names }: { names: string[] }) {
 async function loadExample(selector: string, signal: AbortSignal) {
   const preset = await defaultQueryFor(selector, view.value, signal);
   const grid = gridFor(preset, stepFor(preset.range, 0));
-  const response = await queryRange(preset.query, grid, { limit: colorCount, timeout: "2s" }, signal).catch(() => undefined);
+  const response = await queryChart({ query: preset.query, limit: colorCount, timeout: "2s" }, grid, signal).catch(() => undefined);
   return {
     ...preset,
+    grid,
     newest: await newestSample(selector, signal),
-    lines: response ? linesOf([{ ...response, query: preset.query, position: 0 }], grid).lines : [],
+    lines: response ? linesOf([{ ...response, query: preset.query, position: 0 }]).lines : [],
   };
 }
 
 function Example({ selector }: { selector: string }) {
   const { data } = useRequest((signal) => loadExample(selector, signal), []);
   if (!data) return <div class="example" />;
-  const { query, range, end, newest, lines } = data;
+  const { query, range, end, newest, lines, grid } = data;
   return (
     <Button class="example" onClick={() => submit({ queries: [query], sql: false, off: [], range, end })}>
       <span class="grow heading">
         <code>{query}</code>
         {newest !== undefined && <span class="muted">latest sample {timeSince(newest)} ago</span>}
       </span>
-      <Thumbnail lines={lines} />
+      <Thumbnail lines={lines} interval={grid} />
     </Button>
   );
 }

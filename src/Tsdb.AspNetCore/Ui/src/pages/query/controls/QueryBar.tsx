@@ -51,7 +51,7 @@ export function QueryBar() {
           <Menu class="quiet" icon="clock" title="History" label={<span class="button-text">History</span>}>
             {() => <History />}
           </Menu>
-          <Button class="quiet" aria-pressed={sql} onClick={switchLanguage}>
+          <Button class="quiet" aria-pressed={sql} onClick={() => switchLanguage()}>
             SQL
           </Button>
           {!sql && (

@@ -2,6 +2,7 @@ import { useRef } from "preact/hooks";
 import { labelValues } from "../../../api/catalog";
 import { ApiError } from "../../../api/client";
 import { ruleState } from "../../../api/schema";
+import { canIngest } from "../../../api/status";
 import { nameLabel } from "../../../promql/labels";
 import { metricText } from "../../../promql/selectors";
 import { isApplication } from "../../../state/host";
@@ -56,7 +57,7 @@ const Overview = ({ tables, names }: { tables: Source[]; names: string[] }) => (
 );
 
 const Upload = () =>
-  isApplication ? null : (
+  isApplication || !canIngest() ? null : (
     <div>
       <Button class="primary" onClick={() => navigate({ page: "upload" })}>
         Upload a file

@@ -59,7 +59,8 @@ export function addField() {
 export function removeField(position: number) {
   const queries = drafts.value.toSpliced(position, 1);
   const off = view.value.off.map(Number).filter((other) => other !== position && queries.length > 1);
-  submit({ queries, off: off.map((other) => String(other > position ? other - 1 : other)) });
+  // The ID of a line depends on the position of its query.
+  submit({ queries, hide: [], only: "", off: off.map((other) => String(other > position ? other - 1 : other)) });
 }
 
 export async function formatDrafts() {

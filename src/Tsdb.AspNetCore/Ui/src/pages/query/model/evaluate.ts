@@ -1,24 +1,19 @@
-import { queryGraph } from "../../../api/graphs";
-import { defaultDatabase, listDatabases, queryInflux } from "../../../api/influx";
-import { withLatest } from "../../../api/latest";
-import { explain, lookbackOf, type PlanNode, queryInstant, queryRange } from "../../../api/queries";
-import { expandQuery } from "../../../api/sampling";
-import { gridOf, resampled } from "../../../influxql/drawing";
-import { isInfluxQL } from "../../../influxql/statements";
-import { isTimeless } from "../../../influxql/tables";
+import { type ChartQuery, chartQueryOf, expandQuery, languageOf, queryChart } from "../../../api/charts";
+import { defaultDatabase, listDatabases, runConfirmed } from "../../../api/influx";
+import { explain, type PlanNode } from "../../../api/queries";
 import { hasOnlyDates } from "../../../series/dates";
 import { type Grid, stepFor } from "../../../series/grid";
 import { type Distribution, distributionsOf } from "../../../series/heatmap";
-import { type LineSet, linesOf, maxLines } from "../../../series/lines";
-import type { QueryTarget, TargetResponse } from "../../../series/response";
+import { drawnGrid, type LineSet, linesOf } from "../../../series/lines";
+import type { QueryResponse, QueryTarget, TargetResponse } from "../../../series/response";
+import { variablesOf } from "../../../sql/selections";
 import type { View } from "../../../state/view";
 import type { Period } from "../../../text/time";
-import { queryWithFigures, withSelectorFigures } from "./figures";
 
 export const maxRows = 5000;
 const typicalWidthPx = 1100;
 
-export interface Request extends Period, Pick<View, "sql" | "variables"> {
+export interface Request extends Period, Pick<View, "sql" | "variables" | "stack"> {
   targets: QueryTarget[];
   tenant: string;
   db: string;
@@ -26,8 +21,10 @@ export interface Request extends Period, Pick<View, "sql" | "variables"> {
   isConfirmed: boolean;
   display: View["display"];
   grid: Grid;
-  /** The evaluation time of an instant query; undefined for a range query. */
-  instant: number | undefined;
+  /** The time at which it was made. */
+  now: number;
+  /** True for the values of PromQL at the end of the range. */
+  isInstant: boolean;
 }
 
 export interface Result extends Request, LineSet {
@@ -55,47 +52,51 @@ export const targetsOf = ({ queries, off }: View): QueryTarget[] =>
 /** The step is the same in every window, since `$__interval` and the figures of an expression depend on it. */
 export const stepOf = ({ range, step }: Pick<View, "range" | "step">) => step ?? stepFor(range, typicalWidthPx);
 
-export async function evaluate(request: Request, signal: AbortSignal): Promise<Result> {
-  const { targets, sql, variables, isConfirmed, display, grid, range, instant } = request;
+export function chartOf(query: string, { sql, db, variables, display, stack, isInstant }: Request): ChartQuery {
+  const chart = chartQueryOf(query, sql, db, sql ? variablesOf(variables) : []);
+  if (display !== "table") return { ...chart, form: display === "explain" ? "plan" : stack ? "stack" : "lines" };
+  return chart.language === "promql" && !isInstant ? { ...chart, form: "steps" } : { ...chart, form: "table", limit: maxRows };
+}
+
+export async function evaluate(asked: Request, signal: AbortSignal): Promise<Result> {
+  const { targets, sql, isConfirmed, display, grid, end, now } = asked;
   const startedAt = performance.now();
-  const needsDatabase = sql || targets.some(({ query }) => isInfluxQL(query));
-  const db = request.db || (needsDatabase ? defaultDatabase(await listDatabases(signal)) : "");
-  const forEachQuery = <T>(send: (target: QueryTarget) => Promise<T>) =>
-    Promise.all(targets.map(async (target) => ({ ...target, ...(await send(target).catch((error) => Promise.reject(new QueryFailure(target, error)))) })));
-  const expanded = (query: string) => expandQuery(query, grid, signal, range);
-  const sendStatement = async (query: string, over: Grid) =>
-    sql
-      ? (await import("../../../api/sql")).querySql({ query, database: db, grid: over, variables, explains: display === "explain" }, signal)
-      : queryInflux(query, db, over, isConfirmed, signal);
-  const fetchSeries = async ({ query }: QueryTarget) => {
-    if (sql || isInfluxQL(query)) return display === "chart" ? queryWithFigures(query, sql, grid, sendStatement, signal) : sendStatement(query, grid);
-    const text = await expanded(query);
-    if (display === "chart") return withSelectorFigures(await queryGraph(text, grid, signal), text, grid, signal);
-    if (instant === undefined) return queryRange(text, grid, { limit: maxLines }, signal);
-    const plain = await queryInstant(text, instant, { limit: maxRows, lookback_delta: lookbackOf(grid.step) }, signal);
-    return withLatest(plain, { query: text, time: instant, range, includes: "reporting" }, signal);
+  const needsDatabase = targets.some(({ query }) => languageOf(query, sql) !== "promql");
+  const request = { ...asked, db: asked.db || (needsDatabase ? defaultDatabase(await listDatabases(signal)) : "") };
+  const forEachQuery = <T>(send: (chart: ChartQuery) => Promise<T>) =>
+    Promise.all(
+      targets.map(async (target) => ({
+        ...target,
+        ...(await send(chartOf(target.query, request)).catch((error) => Promise.reject(new QueryFailure(target, error)))),
+      })),
+    );
+  const fetchChart = async (chart: ChartQuery): Promise<QueryResponse> => {
+    if (!isConfirmed) return queryChart(chart, grid, signal, now);
+    const tables = await runConfirmed(await expandQuery(chart, grid, signal), request.db, signal);
+    return { series: [], isStatement: true, tables, columns: [], rowCount: tables.length, step: grid.step, warnings: [], infos: [] };
   };
-  const fetchPlan = async ({ query }: QueryTarget) =>
-    isInfluxQL(query) ? Promise.reject(new Error("Only PromQL and SQL queries can be explained.")) : explain(await expanded(query), grid, signal);
+  const fetchPlan = async (chart: ChartQuery) =>
+    chart.language === "promql"
+      ? explain(await expandQuery(chart, grid, signal), grid, signal)
+      : Promise.reject(new Error("Only PromQL and SQL queries can be explained."));
 
   const plans = display === "explain" && !sql ? await forEachQuery(fetchPlan) : [];
-  const responses = display === "explain" && !sql ? [] : await forEachQuery(fetchSeries);
+  const responses = display === "explain" && !sql ? [] : await forEachQuery(fetchChart);
   const elapsedMs = performance.now() - startedAt;
-  const keepsRange = responses.some(({ usesRange }) => usesRange);
-  const drawnGrid = gridOf(responses, grid, keepsRange, (drawnRange) => stepOf({ range: drawnRange, step: undefined }));
   const areSingleRows = responses.every((response) => response.tables?.every((table) => table.rows.length < 2));
-  const lacksTime = responses.some((response) => response.tables?.some(isTimeless));
-  const drawn = display === "chart" && !areSingleRows && !lacksTime ? responses.map((response) => resampled(response, drawnGrid)) : [];
+  const drawn = display === "chart" && !areSingleRows && !responses.some(({ lacksTime }) => lacksTime) ? responses : [];
+
+  // A fixed range among the rows of a statement that ignores it is a zoom.
+  const isZoom = (first: number, last: number) => end !== undefined && grid.start < last && grid.end > first && (grid.start > first || grid.end < last);
   return {
     ...request,
-    db,
     requested: grid,
-    grid: drawnGrid,
+    grid: drawnGrid(drawn, grid, false, isZoom),
     responses,
-    areDates: hasOnlyDates(responses, grid.step),
+    areDates: hasOnlyDates(responses),
     plans,
     elapsedMs,
     distributions: distributionsOf(drawn),
-    ...linesOf(drawn, drawnGrid),
+    ...linesOf(drawn),
   };
 }

@@ -28,7 +28,7 @@ export function followResults() {
 async function load(shown: Result, signal: AbortSignal) {
   await nextPaint();
   const ofQueries = shown.responses
-    .filter(({ tables, series }) => !tables && series.length)
+    .filter(({ isStatement, series }) => !isStatement && series.length)
     .map(async ({ query, position }) => (await queryExemplars(query, shown.grid, signal)).map((exemplar) => ({ ...exemplar, position })));
   const found = (await Promise.all(ofQueries)).flat();
   if (!signal.aborted) loaded.value = { key: keyOf(shown), found: found.length ? found : none };

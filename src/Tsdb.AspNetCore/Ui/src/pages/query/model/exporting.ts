@@ -1,20 +1,15 @@
-import { windowOf } from "../../../api/figures";
-import { exportInflux } from "../../../api/influx";
+import { queryChart } from "../../../api/charts";
 import { createTimeSlicer } from "../../../api/pacing";
-import { lookbackOf, queryInstant, queryRange } from "../../../api/queries";
-import { expandQuery } from "../../../api/sampling";
-import { plainSelectorOf } from "../../../promql/selectors";
+import { withoutPaging } from "../../../influxql/browsing";
 import * as samples from "../../../series/export";
 import { exactSamples, type QueryResponse, type Series, type Table, type TargetResponse } from "../../../series/response";
 import * as rows from "../../../sql/export";
 import { rowPageOf } from "../../../sql/recognition";
 import { isoTime } from "../../../text/time";
 import { saveFile } from "../../../widgets/saveFile";
-import type { Result } from "./evaluate";
+import { chartOf, type Result } from "./evaluate";
 
 export type Format = "csv" | "spreadsheet" | "json";
-
-const unlimited = { limit: 0 };
 
 /** Saves all of a result, or throws. What is shown may be cut, thinned or rounded, so the queries run again over the same range. */
 export async function exportResult(shown: Result, format: Format, signal: AbortSignal) {
@@ -29,25 +24,10 @@ export async function exportResult(shown: Result, format: Format, signal: AbortS
 }
 
 async function complete(response: TargetResponse, shown: Result, signal: AbortSignal): Promise<Partial<QueryResponse>> {
-  const { db, sql, variables, display, requested: grid, instant, range, isConfirmed } = shown;
-  const { tables } = response;
-  const query = rowPageOf(response.query, sql) ? response.query.replace(/ LIMIT \d+( OFFSET \d+)?$/, "") : response.query; // all pages of a table
+  const { sql, display, requested, isConfirmed, now } = shown;
   if (isConfirmed || display === "explain") return response;
-  if (sql) return (await import("../../../api/sql")).querySql({ query, database: db, grid, variables, isExport: true }, signal);
-  if (tables) return { tables: await exportInflux(query, db, grid, signal) };
-
-  const selector = display === "chart" && plainSelectorOf(query);
-  if (selector) {
-    const { samples, time } = windowOf(selector.text, grid);
-    return queryInstant(samples, time, unlimited, signal);
-  }
-  if (!response.isTruncated) return response;
-  const text = await expandQuery(query, grid, signal, range);
-  const all = await (instant === undefined
-    ? queryRange(text, grid, unlimited, signal)
-    : queryInstant(text, instant, { ...unlimited, lookback_delta: lookbackOf(grid.step) }, signal));
-  if (all.isTruncated || all.series.length < response.series.length) throw new Error("Not all series could be loaded. Select fewer of them.");
-  return all;
+  const chart = chartOf(rowPageOf(response.query, sql) ? withoutPaging(response.query) : response.query, shown);
+  return queryChart({ ...chart, form: response.isStatement || display === "chart" ? "export" : chart.form, limit: 0 }, requested, signal, now);
 }
 
 function textOf(responses: TargetResponse[], format: Format): Iterable<string> {

@@ -48,9 +48,8 @@ const plainScene = computed(() => {
   const { grid } = result.value;
   if (distribution.value) return heatScene(heatmapOf(distribution.value, grid), grid);
   const options = { zero: zero.value, log: log.value, stack: stack.value, min: Number(min.value || NaN), max: Number(max.value || NaN) };
-  const forStack = (row: LegendRow) => (row.line.stackable ? { ...row, line: { ...row.line, values: row.line.stackable } } : row);
   const rows = legendRows.value.filter((row) => row.isShown);
-  return lineScene(options.stack ? rows.map(forStack) : rows, grid, options);
+  return lineScene(rows, grid, options);
 });
 
 export const scene = computed(() => {

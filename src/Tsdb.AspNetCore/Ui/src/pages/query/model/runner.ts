@@ -2,7 +2,7 @@ import { batch, computed, effect, signal, untracked } from "@preact/signals";
 import { ApiError } from "../../../api/client";
 import { nextPaint } from "../../../api/pacing";
 import { cursor } from "../../../chart/cursor";
-import { gridFor, lastTimeOf } from "../../../series/grid";
+import { gridFor } from "../../../series/grid";
 import type { QueryTarget } from "../../../series/response";
 import { assignStyles, styleCount } from "../../../series/styles";
 import { replaceView, view } from "../../../state/url";
@@ -13,6 +13,10 @@ import { evaluate, QueryFailure, type Request, type Result, stepOf, targetsOf } 
 export const running = signal<(Request & { since: number }) | undefined>(undefined);
 export const failure = signal<{ cause: QueryFailure; retryAt?: number } | undefined>(undefined);
 export const wasStopped = signal(false);
+
+/** True once a run has taken much longer than the interval of a live graph. */
+const isHanging = signal(false);
+const minHangMs = 5 * second;
 
 /** The last successful result, kept while the next is loading or has failed. */
 export const result = signal<Result | undefined>(undefined);
@@ -29,8 +33,8 @@ export const styleAssignments = signal<string[]>([]);
 
 /** Changes when a new request is needed, not when only the presentation changes. */
 export const requestKey = computed(() => {
-  const { page, tenant, db, sql, variables, range, end, step, display, steps } = view.value;
-  return JSON.stringify([targetsOf(view.value), page, tenant, db, sql, variables, range, end, step, display, steps]);
+  const { page, tenant, db, sql, variables, range, end, step, display, steps, stack, utc } = view.value;
+  return JSON.stringify([targetsOf(view.value), page, tenant, db, sql, variables, range, end, step, display, steps, stack, utc]);
 });
 
 const live = computed(() => view.value.live);
@@ -55,12 +59,13 @@ export function followUrl() {
 /** @param confirmed A query that may change data. It is run alone, and only this once. */
 export async function run(failures = 0, confirmed?: QueryTarget) {
   abortRun();
-  const { page, tenant, db, sql, variables, display, steps, range, end } = view.value;
+  const { page, tenant, db, sql, variables, display, steps, stack, range, end } = view.value;
   const targets = confirmed ? [confirmed] : targetsOf(view.value);
   if (!targets.length) result.value = failure.value = undefined;
   if (!targets.length || page !== "query") return;
 
-  const grid = gridFor(view.value, stepOf(view.value));
+  const now = Date.now();
+  const grid = gridFor({ range, end: end ?? now }, stepOf(view.value));
   const request = {
     targets,
     tenant,
@@ -72,11 +77,14 @@ export async function run(failures = 0, confirmed?: QueryTarget) {
     range,
     end,
     grid,
-    instant: display === "table" && !steps ? lastTimeOf(grid) : undefined,
+    stack,
+    now,
+    isInstant: display === "table" && !steps,
   };
   inFlight = new AbortController();
   const { signal } = inFlight;
   running.value = { ...request, since: Date.now() };
+  const hangTimer = setTimeout(() => (isHanging.value = !signal.aborted), Math.max(minHangMs, 2 * (live.value ?? 0)));
   try {
     // Paint the zoom preview first: on a small machine, the large response would occupy all CPUs.
     if (result.value && result.value.lines.length > styleCount) await nextPaint();
@@ -85,6 +93,8 @@ export async function run(failures = 0, confirmed?: QueryTarget) {
   } catch (error) {
     if (!signal.aborted) batch(() => fail(error instanceof QueryFailure ? error : new QueryFailure(targets[0], error as Error), failures, !confirmed));
   }
+  clearTimeout(hangTimer);
+  if (!signal.aborted) isHanging.value = false;
 }
 
 /** Cancels the run and any pending retry. */
@@ -100,7 +110,7 @@ function abortRun() {
   inFlight?.abort();
   clearTimeout(nextRun);
   running.value = undefined;
-  wasStopped.value = false;
+  wasStopped.value = isHanging.value = false;
 }
 
 function succeed(evaluated: Result) {
@@ -138,7 +148,7 @@ function delayAfter({ status, retryAfter }: ApiError, failures: number): number 
 const isLive = () => live.value !== undefined && view.value.end === undefined && view.value.display !== "explain";
 
 /** True if the query page is not being refreshed, although that is turned on. */
-export const isLivePaused = () => view.value.page === "query" && (!isLive() || failure.value !== undefined);
+export const isLivePaused = () => view.value.page === "query" && (!isLive() || failure.value !== undefined || isHanging.value);
 
 /** At least one step: a more frequent refresh would return no new step. */
 export const refreshInterval = () => Math.max(second, live.value ?? 0, stepOf(view.value));

@@ -33,13 +33,13 @@ export function ExportMenu() {
       <Menu
         class="quiet"
         icon="download"
-        disabled={isBusy || responses.every(({ tables }) => tables?.length === 0)}
+        disabled={isBusy || responses.every(({ isStatement, rowCount }) => isStatement && !rowCount)}
         label={<span class="button-text">{isBusy ? "Exporting…" : "Export"}</span>}
       >
         {() => (
           <>
             {item("csv", "CSV")}
-            {responses.some(({ tables }) => tables) && item("spreadsheet", "For a spreadsheet")}
+            {responses.some(({ isStatement }) => isStatement) && item("spreadsheet", "For a spreadsheet")}
             {item("json", "JSON")}
           </>
         )}

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { hasTime, isNumber } from "../../../influxql/tables";
+import { isNumber, isTimeAt } from "../../../influxql/tables";
 import { nameLabel, splitLabels } from "../../../promql/labels";
 import type { Cell, Table } from "../../../series/response";
 import { isPhone } from "../../../state/preferences";
@@ -32,11 +32,11 @@ function columnOf(key: string, title: string, rows: Row[], cellOf: (row: Row) =>
   };
 }
 
-function fieldOf({ columns, types }: Table, index: number, rows: Row[]): Column<Row> {
-  const [key, title] = [`column ${index}`, columns[index]];
-  if (types?.[index] !== "timestamp") return columnOf(key, types?.[index] === "duration" ? `${title} (s)` : title, rows, (row) => row.cells[index]);
+function fieldOf(table: Table, index: number, rows: Row[]): Column<Row> {
+  const [key, title] = [`column ${index}`, table.columns[index]];
+  if (!isTimeAt(table, index)) return columnOf(key, table.types?.[index] === "duration" ? `${title} (s)` : title, rows, (row) => row.cells[index]);
   const hasValue = (row: Row) => row.cells[index] !== null;
-  const column = timeColumn(title, rows.filter(hasValue), (row) => Date.parse(String(row.cells[index])));
+  const column = timeColumn(title, rows.filter(hasValue), (row) => String(row.cells[index]));
   return { ...column, key, cell: (row) => hasValue(row) && <span title={String(row.cells[index])}>{column.cell(row)}</span> };
 }
 
@@ -45,9 +45,9 @@ function layoutOf(tables: Table[]) {
   const rows = all.slice(0, maxRows);
   const { common, differing } = splitLabels(tables.map(labelsOf));
   const tags = differing.map((name) => columnOf(`tag ${name}`, name === nameLabel ? "name" : name, rows, (row) => labelsOf(row.table).get(name) ?? ""));
-  const fields = tables[0].columns.map((_, i) => fieldOf(tables[0], i, rows)).slice(Number(hasTime(tables[0])));
-  const time = hasTime(tables[0]) ? [timeColumn(tables[0].columns[0], rows, (row) => Number(row.cells[0]))] : [];
-  const columns = isPhone.value ? [...time, ...tags, ...fields] : [...tags, ...time, ...fields];
+  const fields = tables[0].columns.map((_, i) => fieldOf(tables[0], i, rows));
+  const time = fields.filter((_, i) => tables[0].columns[i] === "time" && isTimeAt(tables[0], i));
+  const columns = [...time, ...tags, ...fields.filter((field) => !time.includes(field))];
   return { common, columns, rows, isCut: all.length > rows.length };
 }
 

@@ -1,9 +1,10 @@
 import { useEffect, useMemo, useState } from "preact/hooks";
-import { cursorTime, highlightedLineId } from "../../../chart/cursor";
+import { cursorTime, highlightedLineId, pointAt } from "../../../chart/cursor";
 import { Swatch } from "../../../chart/Swatch";
 import { labelsText } from "../../../promql/labels";
-import { type Grid, indexAt } from "../../../series/grid";
+import type { Grid } from "../../../series/grid";
 import type { Line } from "../../../series/lines";
+import { queryLetter } from "../../../series/response";
 import { isPhone, isTouch, toggled } from "../../../state/preferences";
 import { replaceView, view } from "../../../state/url";
 import { formatValue } from "../../../text/numbers";
@@ -37,6 +38,12 @@ const rowProps = ({ line, isShown }: LegendRow) => ({
   },
 });
 
+function figuresText({ lines, hasSeveralQueries }: Result): string {
+  const ofSamples = [...new Set(lines.filter((line) => line.isOfSamples).map((line) => (hasSeveralQueries ? queryLetter(line.position) : line.column)))];
+  if (lines.every((line) => line.isOfSamples)) return "Figures of the samples";
+  return `Figures of the result${ofSamples.length ? `; for ${ofSamples.join(", ")}, of the samples` : ""}`;
+}
+
 export function Legend({ shown }: { shown: Result }) {
   const [search, setSearch] = useState("");
   const all = legendRows.value;
@@ -54,6 +61,7 @@ export function Legend({ shown }: { shown: Result }) {
     <div class="legend">
       <div class="row wrapping table-head">
         <CommonLabels labels={shown.common} />
+        <span class="muted figures-of">{figuresText(shown)}</span>
         {hiddenCount > 0 && (
           <Button class="quiet" onClick={() => replaceView({ hide: [], only: "" })}>
             Show {hiddenCount} hidden
@@ -97,7 +105,6 @@ const keyCell = ({ line, style, title, isShown }: LegendRow) => (
 // Separate components, so that moving the cursor re-renders only these cells.
 const ValueTitle = () => <>{cursorTime.value === undefined ? "Last" : "At cursor"}</>;
 function Value({ line, grid }: { line: Line; grid: Grid }) {
-  const index = cursorTime.value === undefined ? undefined : indexAt(grid, cursorTime.value);
-  const value = index === undefined ? line.last : (line.sampleAt?.(index, !view.value.stack)?.value ?? line.values[index]);
+  const value = cursorTime.value === undefined ? line.last : (line.values[pointAt(line, false, cursorTime.value, grid) ?? -1] ?? NaN);
   return <>{formatValue(value, line.unit)}</>;
 }

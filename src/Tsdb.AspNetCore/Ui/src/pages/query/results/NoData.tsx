@@ -67,7 +67,7 @@ function Reason({ selector, newest, failingMatcher, suggestions = [], position }
       </p>
     );
   if (newest <= end && newest > end - range) {
-    if (result.value?.instant !== undefined)
+    if (result.value?.isInstant)
       return (
         <p>
           The table shows values at the end of the time range, but <code>{selector.text}</code> has only earlier samples.{" "}

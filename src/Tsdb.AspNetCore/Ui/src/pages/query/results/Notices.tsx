@@ -39,10 +39,10 @@ export function Notices() {
           </Notice>
         ))}
       {responses
-        .filter((response) => hasSeries && !response.series.length && !response.tables)
+        .filter((response) => hasSeries && !response.series.length && !(response.isStatement && response.rowCount))
         .map((response) => (
           <Notice key={response.position} kind="warning" title={`${prefix(response)}No data`}>
-            <NoData target={response} />
+            {response.isStatement ? "The query has no rows." : <NoData target={response} />}
           </Notice>
         ))}
       {[...new Set(responses.flatMap((response) => response.warnings))].map((warning) => (
@@ -92,7 +92,7 @@ function Failed({ cause: { target, error, message }, retryAt }: { cause: QueryFa
       {prefix(target)}
       <bdi>{message}</bdi> {isStepTooSmall && <Button onClick={() => submit({ step: undefined })}>Use automatic step</Button>}
       {message.includes("for range query") && <Button onClick={() => submit({ display: "table", steps: false })}>Show as table</Button>}
-      {!view.value.sql && /^\s*(select|with|show\s+tables)\b/i.test(target.query) && <Button onClick={switchLanguage}>Run as SQL</Button>}
+      {!view.value.sql && /^\s*(select|with|show\s+tables)\b/i.test(target.query) && <Button onClick={() => switchLanguage(true)}>Run as SQL</Button>}
       {isTooLarge && <LimitSuggestions key={target.query} target={target} />}
     </Notice>
   );

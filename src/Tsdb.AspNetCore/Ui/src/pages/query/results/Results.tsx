@@ -53,7 +53,7 @@ export function Results() {
 }
 
 function Tables({ responses }: Pick<Result, "responses">) {
-  const samples = useMemo(() => responses.filter((response) => !response.tables), [responses]);
+  const samples = useMemo(() => responses.filter((response) => !response.isStatement), [responses]);
   return (
     <>
       {samples.length > 0 && <SampleTable responses={samples} />}
@@ -66,7 +66,7 @@ function Tables({ responses }: Pick<Result, "responses">) {
 
 function Body({ shown }: { shown: Result }) {
   if (shown.display === "explain") return shown.sql ? <pre class="sql-plan">{planText(shown)}</pre> : <Explain plans={shown.plans} />;
-  if (shown.isConfirmed && shown.responses.every((response) => !response.series.length)) {
+  if (shown.isConfirmed && shown.responses.every((response) => !response.tables?.length)) {
     return (
       <div class="chart empty" role="status">
         <h2>Done</h2>
@@ -78,7 +78,7 @@ function Body({ shown }: { shown: Result }) {
       <div class="chart empty" role="status">
         <h2>No data</h2>
         {shown.responses.map((response) =>
-          response.tables ? (
+          response.isStatement ? (
             <p key={response.position}>No rows. Check the database, the {shown.sql ? "conditions" : "table"} and the time range.</p>
           ) : (
             <NoData key={response.position} target={response} />

@@ -1,8 +1,11 @@
+import { useRef } from "preact/hooks";
+import { queryChart } from "../../../api/charts";
 import { defaultDatabase, listDatabases } from "../../../api/influx";
 import { listFilterTags } from "../../../api/schema";
 import * as influxql from "../../../influxql/browsing";
 import * as sql from "../../../sql/browsing";
 import { rowPageOf } from "../../../sql/recognition";
+import { literal } from "../../../sql/text";
 import { view } from "../../../state/url";
 import { formatCount } from "../../../text/numbers";
 import { Button } from "../../../widgets/Button";
@@ -10,7 +13,7 @@ import { useRequest } from "../../../widgets/hooks";
 import { TagFilters } from "../controls/TagFilters";
 import { deletions } from "../model/deletions";
 import { submitAt } from "../model/drafts";
-import { targetsOf } from "../model/evaluate";
+import { type Result, targetsOf } from "../model/evaluate";
 import { result } from "../model/runner";
 
 const { pageSize } = influxql;
@@ -28,22 +31,56 @@ export function RowPager() {
   );
 }
 
+/** Counts the rows of all pages, and those that are newer than a page. */
+async function countRows(page: influxql.RowPage, { db, requested }: Result, signal: AbortSignal) {
+  const all = influxql.withoutPaging(sql.rowsQuery(page)).replace(/ ORDER BY time DESC$/, "");
+  const query = `SELECT count(*), ${page.upTo ? `count(*) FILTER (WHERE time > ${literal(page.upTo)})` : 0} FROM (${all})`;
+  const { tables } = await queryChart({ query, language: "sql", db, form: "table" }, requested, signal);
+  const [total, newer] = (tables?.[0].rows[0] ?? []).map(Number);
+  return { page: JSON.stringify(page), total, before: newer + page.offset };
+}
+
+/** A page starts at the time of the last row of the one before, in a fixed range, so that new rows do not move it. */
 function Pager({ page, query, position }: { page: influxql.RowPage; query: string; position: number }) {
-  const { table, filter, offset } = page;
+  const { table, filter, upTo, offset } = page;
   const load = async (signal: AbortSignal) => {
     const database = view.value.db || defaultDatabase(await listDatabases(signal));
     return { source: { database, measurement: table }, tags: await listFilterTags(database, table, signal) };
   };
   const { data } = useRequest(load, [deletions.value]);
-  const show = (change: Partial<influxql.RowPage>) => submitAt(position, (view.value.sql ? sql : influxql).rowsQuery({ ...page, ...change }));
-  const rows = result.value?.responses.find((response) => response.query === query)?.tables?.flatMap(({ rows }) => rows).length;
+  const shown = result.value;
+  const tables = shown?.responses.find((response) => response.query === query)?.tables;
+  const { data: counted } = useRequest(
+    async (signal) => (shown && tables?.some(({ rows }) => rows.length) ? countRows(page, shown, signal) : undefined),
+    [tables],
+  );
+  const count = counted?.page === JSON.stringify(page) ? counted : undefined;
+  const times = tables?.flatMap(({ columns, rows }) => rows.map((row) => String(row[columns.indexOf("time")]))) ?? [];
+  const first = { upTo: undefined, offset: 0 };
+  const newerPages = useRef(new Map<string, Partial<influxql.RowPage>>());
+  const textOf = (change: Partial<influxql.RowPage>) => (view.value.sql ? sql : influxql).rowsQuery({ ...page, ...change });
+  const showOlder = () => {
+    const last = times.at(-1);
+    const text = textOf({ upTo: last, offset: times.filter((time) => time === last).length + (last === upTo ? offset : 0) });
+    newerPages.current.set(text, { upTo, offset });
+    submitAt(position, text, { end: shown?.requested.end, live: undefined });
+  };
+  const isLast = times.length < pageSize || count?.total === (count?.before ?? 0) + times.length;
   return (
     <div class="row wrapping table-head row-pager">
-      {data && <TagFilters {...data} filter={filter} followsTyping={false} onChange={(filter) => show({ filter, offset: 0 })} />}
+      {data && <TagFilters {...data} filter={filter} followsTyping={false} onChange={(filter) => submitAt(position, textOf({ filter, ...first }))} />}
       <div class="row tight grow pager">
-        <span class="muted">{rows ? `Rows ${formatCount(offset + 1)}–${formatCount(offset + rows)}` : rows === 0 && offset > 0 && "No older rows"}</span>
-        <Button class="quiet" icon="left" title="Newer rows" disabled={!offset} onClick={() => show({ offset: Math.max(0, offset - pageSize) })} />
-        <Button class="quiet" icon="right" title="Older rows" disabled={rows !== pageSize} onClick={() => show({ offset: offset + pageSize })} />
+        <span class="muted">
+          {count && times.length > 0 && `Rows ${formatCount(count.before + 1)}–${formatCount(count.before + times.length)} of ${formatCount(count.total)}`}
+        </span>
+        <Button
+          class="quiet"
+          icon="left"
+          title="Newer rows"
+          disabled={!upTo && !offset}
+          onClick={() => submitAt(position, textOf(newerPages.current.get(query) ?? first))}
+        />
+        <Button class="quiet" icon="right" title="Older rows" disabled={isLast} onClick={showOlder} />
       </div>
     </div>
   );

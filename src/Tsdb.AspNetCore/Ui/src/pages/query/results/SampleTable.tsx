@@ -5,7 +5,7 @@ import { isPhone } from "../../../state/preferences";
 import { utc } from "../../../state/url";
 import { clamp, formatCount, parseValue } from "../../../text/numbers";
 import { matchesSearch } from "../../../text/strings";
-import { formatTime } from "../../../text/time";
+import { formatTime, isoTime } from "../../../text/time";
 import { Button, copy } from "../../../widgets/Button";
 import { Search } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
@@ -27,7 +27,7 @@ function rowsOf(responses: TargetResponse[], search: string): Row[] {
   for (const { position, series: all } of responses) {
     for (const series of all.filter(({ labels }) => !search || matchesSearch([...labels].map((pair) => pair.join("=")).join(" "), search))) {
       for (const [time, value] of exactSamples(series)) {
-        if (rows.push({ labels: series.labels, position, time: series.latest?.time ?? time, value }) > maxRows) return rows;
+        if (rows.push({ labels: series.labels, position, time, value }) > maxRows) return rows;
       }
     }
   }
@@ -40,7 +40,7 @@ function layoutOf(responses: TargetResponse[]) {
   const { common, differing } = splitLabels(all.map(({ labels }) => labels));
   const labels = labelColumns(all, differing, responses, (row: Row) => row);
   const rows = isPhone.value ? rowsOf(responses, "") : [];
-  const time = timeColumn("Time", rows, (row) => row.time);
+  const time = timeColumn("Time", rows, (row) => isoTime(row.time));
   const widthPx = isPhone.value ? clamp(24 + 8 * Math.max(...rows.map((row) => row.value.length)), 72, 180) : 200;
   const value: Column<Row> = { key: "value", title: "Value", widthPx, isNumber: true, sortBy: (row) => parseValue(row.value), cell: valueCell };
   if (!isPhone.value) return { common, columns: [...labels, time, value] };

@@ -22,13 +22,13 @@ export function StatusLine({ shown }: { shown: Result | undefined }) {
   );
 }
 
-function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { shown: Result }) {
+function Summary({ shown: { responses, lines, grid, isInstant, elapsedMs } }: { shown: Result }) {
   const thinning =
-    lines.some((line) => line.stackable) &&
+    lines.some((line) => line.isThinned) &&
     !distribution.value &&
-    (view.value.stack ? ` · a stack shows one value in each ${humanizeDuration(grid.step)}, without extremes` : " · thinned, with extremes");
-  if (responses.length && responses.every((response) => response.tables)) {
-    const rows = responses.flatMap((response) => response.tables ?? []).reduce((sum, table) => sum + table.rows.length, 0);
+    (view.value.stack ? ` · a stack shows the mean of each ${humanizeDuration(grid.step)}, without extremes` : " · thinned, with extremes");
+  if (responses.length && responses.every((response) => response.isStatement)) {
+    const rows = responses.reduce((sum, response) => sum + response.rowCount, 0);
     return (
       <>
         {pluralize(rows, "row")}
@@ -38,12 +38,12 @@ function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { sh
     );
   }
   const series = responses.flatMap((response) => response.series);
-  const samples = responses.reduce((sum, response) => sum + response.samplesRead, 0);
+  const samples = responses.reduce((sum, response) => sum + response.rowCount, 0);
   const drawn = lines.length && lines.length < series.length ? `, ${lines.length} shown` : "";
   return (
     <>
       {responses.length > 0 && `${responses.some((response) => response.isTruncated) ? "more than " : ""}${formatCount(series.length)} series${drawn} · `}
-      {instant === undefined && (
+      {!isInstant && (
         <>
           <StepMenu step={grid.step} /> ·{" "}
         </>
@@ -55,7 +55,7 @@ function Summary({ shown: { responses, lines, grid, instant, elapsedMs } }: { sh
           · {formatCompact(samples)} {samples === 1 ? "sample" : "samples"} read
         </span>
       )}
-      {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.length) && " · histograms are graphed as their count"}
+      {lines.length > 0 && !distribution.value && series.some((one) => one.histograms.size) && " · histograms are graphed as their count"}
       {thinning}
     </>
   );
@@ -82,8 +82,7 @@ function Progress({ since, targets }: Request & { since: number }) {
   const seconds = Math.floor((useNow() - since) / second);
   const { data } = useRequest(activeQueries, [], { after: 5 * second, every: second });
 
-  // The server sees the query with its macros expanded.
-  const own = data?.find((active) => targets.some(({ query }) => active.query.startsWith(query.split("$")[0])));
+  const own = data?.find((active) => targets.some(({ query }) => active.query === query));
   return seconds < 1 ? null : (
     <strong>
       {own?.state ?? "running"} for {seconds} s{own && `: ${formatCompact(own.seriesRead)} series and ${formatCompact(own.samplesRead)} samples read`}

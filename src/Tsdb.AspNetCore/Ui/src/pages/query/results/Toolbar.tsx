@@ -6,7 +6,7 @@ import { Field, Form } from "../../../widgets/Form";
 import { Menu } from "../../../widgets/Menu";
 import { CreateAlert } from "../../alerting/CreateAlert";
 import { AddToDashboard } from "../../dashboards/AddToDashboard";
-import type { Result } from "../model/evaluate";
+import { chartOf, type Result } from "../model/evaluate";
 import { exemplars } from "../model/exemplars";
 import { asLines, distribution } from "../model/presentation";
 import { result } from "../model/runner";
@@ -19,14 +19,11 @@ const switches = [
   ["stack", "Stacked"],
 ] as const;
 
-const chartOf = ({ targets, db, sql, variables, range, end, grid }: Result) => ({
-  queries: targets.map(({ query }) => query),
-  sql,
-  variables,
-  database: db,
-  range,
-  end,
-  interval: grid.step,
+const sourceOf = (shown: Result) => ({
+  charts: shown.targets.map(({ query }) => chartOf(query, shown)),
+  range: shown.range,
+  end: shown.end,
+  step: shown.requested.step,
 });
 
 export function Toolbar() {
@@ -60,7 +57,7 @@ export function Toolbar() {
       )}
       <ExportMenu />
       <AddToDashboard />
-      <CreateAlert class="quiet" title="Create alert" chart={result.value && chartOf(result.value)} />
+      <CreateAlert class="quiet" title="Create alert" chart={result.value && sourceOf(result.value)} />
       <CopyButton label="Copy link" text={link} />
     </div>
   );
@@ -69,7 +66,7 @@ export function Toolbar() {
 function Switches() {
   const { display, steps, noexemplars } = view.value;
   const isHeatmap = distribution.value !== undefined;
-  if (display === "explain" || (!result.value?.lines.length && result.value?.responses.every((response) => response.tables))) return null;
+  if (display === "explain" || (!result.value?.lines.length && result.value?.responses.every((response) => response.isStatement))) return null;
   if (display === "table")
     return (
       <Button class="quiet" aria-pressed={steps} onClick={() => replaceView({ steps: !steps })}>

@@ -1,0 +1,37 @@
+using Tsdb.Embedded.Charts.Macros;
+using Tsdb.Embedded.Charts.PromQl;
+using Tsdb.Embedded.Charts.Requests;
+using Tsdb.Embedded.Charts.Statements;
+
+namespace Tsdb.Embedded.Charts;
+
+/// <summary>Computes what a query shows, for the web UI and for the alerts that watch its charts. It blocks the calling thread.</summary>
+internal static class ChartEngine
+{
+    public static Chart Compute(ChartContext context, ChartRequest request)
+    {
+        request = VariableOptions.Resolve(context, request);
+        return request.Language switch
+        {
+            ChartLanguage.Sql => new SqlChart(context, request).Compute(),
+            ChartLanguage.InfluxQL => new InfluxQLChart(context, request).Compute(),
+            _ => new PromQlChart(context, request).Compute(),
+        };
+    }
+
+    /// <summary>Returns a query with the values of its variables. SQL takes them as parameters, and stays as it is.</summary>
+    public static string WithVariables(ChartRequest request) => request.Language switch
+    {
+        ChartLanguage.Sql => request.Query,
+        ChartLanguage.InfluxQL => InfluxQLText.WithVariables(request.Query, new Substitution(request.Variables)),
+        _ => PromQlText.WithVariables(request.Query, new Substitution(request.Variables)),
+    };
+
+    /// <summary>Like <see cref="WithVariables"/>, and with the values of its macros too.</summary>
+    public static string WithMacros(ChartContext context, ChartRequest request) => request.Language switch
+    {
+        ChartLanguage.Sql => request.Query,
+        ChartLanguage.InfluxQL => InfluxQLText.WithMacros(WithVariables(request), request.Period, bindsInterval: false).Text,
+        _ => new PromQlChart(context, request).Query.Text,
+    };
+}
