@@ -69,8 +69,8 @@ public sealed class ChartTests : DashboardServerTest
     [Test]
     public async Task Pages_OfAGrowingTable_RepeatNoRow()
     {
-        await OpenAsync(Client.BaseAddress!.AbsoluteUri, Laptop);
-        await Button("log in tsdb").ClickAsync();
+        await OpenAsync(
+            $"{Client.BaseAddress}?db=tsdb&view=table&end=2026-11-24T12:00:00Z&query=SELECT * FROM log WHERE $timeFilter ORDER BY time DESC LIMIT 100");
         await ExpectTextAsync("Rows 1–100 of 250");
         using var newer = new StringContent(string.Join('\n', Enumerable.Range(1, 80).Select(i => $"{Line("log v=0", 351)[..^9]}{i:d9}")));
         (await Client.PostAsync("/write", newer)).EnsureSuccessStatusCode();

@@ -161,7 +161,7 @@ public sealed class EditAlertTests : WebPageTest
         await Field("Name").FillAsync("Some");
         await SaveAsync("Threshold", "-190");
 
-        await OpenDialogAsync("Total", "The alert checks Total");
+        await OpenDialogAsync("Total", "The alert checks the sum of Total");
         await Field("Condition").SelectOptionAsync("below");
         await SaveAsync("Threshold", "-800");
 

@@ -27,7 +27,7 @@ public sealed class HostileNameTests : WebPageTest
         await ExpectPlainTextAsync(Page.Locator(".common"), Name);
         await ExpectPlainTextAsync(Page.Locator("thead"), Label);
         await ExpectPlainTextAsync(Rows.First, Value);
-        await HoverAsync(0.5f);
+        await Plot.PressAsync("Home");
         await ExpectPlainTextAsync(Tooltip, Value);
         await CheckAppearanceAsync("hostile");
 

@@ -148,7 +148,7 @@ public sealed class JourneyTests : WebPageTest
 
         await Page.RouteAsync(ChartQueries, _ => { });
         var aborted = new TaskCompletionSource<string?>();
-        Page.RequestFailed += (_, request) => _ = request.Url.EndsWith("query_range", StringComparison.Ordinal) && aborted.TrySetResult(request.Failure);
+        Page.RequestFailed += (_, request) => _ = request.Url.EndsWith("v1/chart", StringComparison.Ordinal) && aborted.TrySetResult(request.Failure);
         await Editor.PressAsync("Enter");
         await Expect(Button("Stop")).ToBeVisibleAsync();
         await Editor.PressAsync("Escape");

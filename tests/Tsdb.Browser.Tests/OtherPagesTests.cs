@@ -129,7 +129,7 @@ public sealed class OtherPagesTests : WebPageTest
         await Page.ReloadAsync();
         await Expect(Status).ToContainTextAsync("1 series");
         await NavigateAsync("?query=orders&range=1m&live=1s");
-        await WaitUntilAsync("performance.getEntries().filter(entry => entry.name.endsWith('/query_range') && entry.responseStatus === 200).length >= 3");
+        await WaitUntilAsync("performance.getEntries().filter(entry => entry.name.endsWith('/v1/chart') && entry.responseStatus === 200).length >= 3");
         Assert.That(Page.Url, Does.Not.Contain(tenantSecret));
         (string, string)[] pages = [("Cardinality", "orders"), ("Activity", "No active queries"), ("Connect", "OrgID: shop"), ("Server", "Limit: 4")];
         foreach ((string page, string text) in pages)

@@ -67,7 +67,7 @@ public sealed class QueryAidsTests : WebPageTest
     public async Task Table_OnPhone_ShowsWholeTime()
     {
         await OpenAsync("?query=node_cpu_seconds_total&end=2026-11-24T10:45:00Z&view=table", Phone);
-        await Expect(Page.Locator(".table-head")).ToContainTextAsync("2026-11-24 10:45:00 UTC");
+        await Expect(Page.Locator(".table-head")).ToContainTextAsync("2026-11-24 10:44:59.399 UTC");
         await ExpectWholeTimeAsync(CpuQuery + "&view=table&steps=1", "Time (UTC)");
         await ExpectWholeTimeAsync("?query=SELECT mag FROM earthquake GROUP BY network LIMIT 2&db=tsdb&view=table", "time (UTC)");
     }

@@ -27,7 +27,7 @@ public sealed class QueryPageTests : WebPageTest
     [Test]
     public async Task InfluxQL_IsDrawnAndListed_AndDeletesOnlyWhenConfirmed()
     {
-        ExpectConsoleErrors("403");
+        ExpectConsoleErrors("status of 400");
         await OpenAsync("?query=SELECT max(mag), mean(mag) FROM earthquake WHERE $timeFilter GROUP BY time(3h)&db=tsdb&range=4d&end=2018-02-07T03:00:00Z");
         await Expect(Status).ToContainTextAsync("32 rows");
         await Expect(Rows).ToHaveCountAsync(2);

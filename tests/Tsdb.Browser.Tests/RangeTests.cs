@@ -89,9 +89,9 @@ public sealed class RangeTests : WebPageTest
     public async Task Tooltip_ShowsAReadingWithItsOwnTime()
     {
         await OpenAsync($"{_server.Client.BaseAddress}?query=spiky_v&step=30m{Day}", new() { ViewportSize = new() { Width = 1366, Height = 800 } });
-        await ExpectReadingAsync(12.5f / 24, "2025-10-01 12:01:07 UTC", 99);
-        await ExpectReadingAsync(12f / 24, "2025-10-01 12:02:07 UTC", 5);
-        await ExpectReadingAsync(6f / 24, "2025-10-01 05:59:52 UTC", 20);
+        await ExpectReadingAsync(12.4f / 24, "2025-10-01 12:01:07 UTC", 99, y: 0.1f);
+        await ExpectReadingAsync(12f / 24, "2025-10-01 12:02:07 UTC", 5, y: 0.98f);
+        await ExpectReadingAsync(5.9f / 24, "2025-10-01 05:59:52 UTC", 20);
 
         await OpenAsync($"{_server.Client.BaseAddress}?db=tsdb&query=SELECT mean(v) FROM hourly WHERE $timeFilter GROUP BY time($__interval){Day}");
         await ExpectReadingAsync(5.3f / 24, "2025-10-01 05:00:00 UTC", 50);
@@ -122,7 +122,7 @@ public sealed class RangeTests : WebPageTest
 
         await NavigateAsync("?page=dashboards&tab=month" + Day);
         await HoverAsync(0.25f);
-        await Expect(Tooltip).ToContainTextAsync(new Regex(@"^2025-10-01 0[56]:\d\d:52 UTC.*20$"));
+        await Expect(Tooltip).ToContainTextAsync(new Regex(@"^2025-10-01 0[56]:\d\d:(07|52) UTC.*20$"));
     }
 
     [Test]
@@ -145,6 +145,7 @@ public sealed class RangeTests : WebPageTest
         await Expect(Dialog).ToContainTextAsync("Too many samples.");
         await CheckAppearanceAsync("export-failure");
         await Page.Keyboard.PressAsync("Escape");
+        await Page.UnrouteAsync(ChartQueries);
 
         await NavigateAsync("?db=tsdb&query=SELECT v FROM fast");
         Assert.That(await ExportAsync("3 rows"), Is.EqualTo(Enumerable.Range(1, 3).Select(i => $"2025-10-01T00:00:00.000{i}Z,{i}").Prepend("time,v")));
@@ -253,9 +254,9 @@ public sealed class RangeTests : WebPageTest
         static double Rounded(double mean) => Math.Round(mean, 3, MidpointRounding.AwayFromZero);
     }
 
-    private async Task ExpectReadingAsync(float x, string time, int value)
+    private async Task ExpectReadingAsync(float x, string time, int value, float y = 0.5f)
     {
-        await HoverAsync(x);
+        await HoverAsync(x, y);
         await Expect(Tooltip.Locator("p").First).ToHaveTextAsync(time);
         await Expect(Tooltip.Locator(".row > span").Last).ToHaveTextAsync($"{value}");
     }

@@ -51,7 +51,7 @@ public sealed class SpeedTests : WebPageTest
             await MeasureAsync("Run click to render, ms", "watched.drawnAt[0] - watched.inputAt");
             await MeasureAsync(
                 "last response byte to render, ms",
-                "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('query_range')).responseEnd");
+                "watched.drawnAt[0] - performance.getEntries().findLast(entry => entry.name.endsWith('v1/chart')).responseEnd");
             await MeasureAsync("longest task while rendering, ms (0 if under 50)", "watched.longestTask");
             await Expect(Status).ToContainTextAsync("500 k samples read");
             await Expect(Plot).ToHaveAccessibleNameAsync(new System.Text.RegularExpressions.Regex("^Graph of 500 series"));

@@ -11,12 +11,15 @@ internal static class ChartEngine
     public static Chart Compute(ChartContext context, ChartRequest request)
     {
         request = VariableOptions.Resolve(context, request);
-        return request.Language switch
+        Chart chart = request.Language switch
         {
             ChartLanguage.Sql => new SqlChart(context, request).Compute(),
             ChartLanguage.InfluxQL => new InfluxQLChart(context, request).Compute(),
             _ => new PromQlChart(context, request).Compute(),
         };
+        return request.WantsAges && chart.Series.Any(series => series is { Latest: null, Figures.IsEmpty: false })
+            ? throw new Query.Errors.QueryExecutionException("this query does not show when a series last had a row: select rows of one table, or group them")
+            : chart;
     }
 
     /// <summary>Returns a query with the values of its variables. SQL takes them as parameters, and stays as it is.</summary>

@@ -35,7 +35,7 @@ internal static class ChartAlerts
             present.Add(Without(labels, rule));
             double value = Scaled(series.Figures.Of(condition.Request.Reduction), condition.Scale);
             if (condition.SilentMs is { } silentMs
-                ? timeMs - Timestamps.ToMilliseconds(series.Latest?.TimeNs ?? series.Figures.LastNs) > silentMs
+                ? timeMs - Timestamps.ToMilliseconds(series.Latest!.Value.TimeNs) > silentMs
                 : (value > condition.Above || value < condition.Below) && !(condition.KeepsLast == false && series.Latest is { IsOverdue: true }))
             {
                 alerts.Add(new SqlRow(labels, value, labels));

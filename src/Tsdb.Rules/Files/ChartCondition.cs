@@ -69,7 +69,9 @@ internal sealed record ChartCondition(IReadOnlyDictionary<string, string> Writte
         request = request with
         {
             Form = request.Form == ChartForm.Bars && silentMs is null ? ChartForm.Bars : ChartForm.Figures,
-            Reduction = silentMs is null ? request.Reduction : Reduction.Current,
+            Reduction = silentMs is not null ? Reduction.Aged
+                : request.Reduction == Reduction.Current && parameters.Flag("keep_last") == true ? Reduction.Last
+                : request.Reduction,
             Limit = int.MaxValue,
 
             // A sum or a count is too low in a bin that has only begun. That of the whole range lacks nothing.

@@ -79,6 +79,38 @@ public sealed class ChartRuleTests
         Assert.That(rules.Alerts.Single().Value, Is.EqualTo(3));
     }
 
+    [TestCase("promql", "rate(t_v[3m])", "silent: 10m")]
+    [TestCase("promql", "max by (id) (t_v)", "silent: 10m")]
+    [TestCase("influxql", "SELECT sum(v) FROM t WHERE $timeFilter GROUP BY id", "silent: 10m")]
+    [TestCase("influxql", "SELECT max(v) FROM t WHERE $timeFilter GROUP BY time(1d), id fill(previous)", "silent: 10m")]
+    [TestCase("sql", "SELECT id, sum(v) FROM t WHERE $__timeFilter(time) GROUP BY id", "silent: 10m")]
+    [TestCase("sql", "SELECT date_trunc('year', time), id, sum(v) FROM t WHERE $__timeFilter(time) GROUP BY 1, 2", "silent: 10m")]
+    [TestCase("promql", "sum_over_time(t_v[$__interval])", "form: bars, below: 2")]
+    [TestCase("influxql", "SELECT sum(v) FROM t WHERE $timeFilter GROUP BY time(5m), id", "below: 2")]
+    [TestCase("sql", "SELECT $__dateBin(time), id, count(*) FROM t WHERE $__timeFilter(time) GROUP BY 1, 2", "below: 2")]
+    [TestCase("promql", "max by (id) (t_v)", "keep_last: true, above: 1")]
+    public async Task SeriesThatStoppedBeforeTheRule_FiresAlone(string language, string query, string condition)
+    {
+        await using RuleHarness rules = await RuleHarness.StartAsync(Rule("A", query, $"language: {language}, range: 1h, step: 5m, {condition}"));
+        foreach (int minute in Enumerable.Range(-58, 60))
+        {
+            rules.WriteLine("t,id=alive v=1", minute);
+            rules.WriteLine(minute < -25 ? "t,id=stopped v=2" : "other v=1", minute);
+        }
+
+        await rules.StepAsync();
+        Assert.That(Firing(rules), Is.EqualTo((string[])["A stopped"]), rules.Status.Rules[0].Status.Error);
+    }
+
+    [Test]
+    public async Task Silence_OfAQueryWithoutStoredTimes_IsAnError()
+    {
+        await using RuleHarness rules = await RuleHarness.StartAsync(Rule("A", "SELECT sum(v) FROM t", "language: sql, range: 1h, silent: 10m"));
+        rules.WriteLine("t v=1", 1);
+        await rules.StepAsync();
+        Assert.That(rules.Status.Rules[0].Status.Error, Does.Contain("when a series last had a row"));
+    }
+
     [Test]
     public async Task Chart_WithoutRows_FiresOnceItHasOne()
     {

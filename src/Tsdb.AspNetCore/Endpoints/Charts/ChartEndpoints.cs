@@ -49,7 +49,7 @@ internal sealed class ChartEndpoints(IDatabaseHost host, QueryGate gate, IAccess
             new("steps", "About how many steps the range has. Default: 500."),
             new("zone", "The time zone whose midnights start bins of days or months, such as Europe/Berlin. Default: UTC."),
             new("form", "lines, stack, bars, steps, figures, table, export or plan. Default: lines."),
-            new("reduce", "With figures, the one that is wanted: current, reporting, last, first, mean, min, max, sum, difference or range."),
+            new("reduce", "With figures, the one that is wanted: current, reporting, aged, last, first, mean, min, max, sum, difference or range."),
             new("keep_bins", "true if the figures of a mean over $__interval describe its bins, and not the samples."),
             new("whole_bins", "true to leave out the bins of a sum or a count that the range covers only in part."),
             new("time", "The present time, after which PromQL is not evaluated. Default: now."),

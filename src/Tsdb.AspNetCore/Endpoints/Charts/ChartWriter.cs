@@ -18,7 +18,7 @@ internal static class ChartWriter
     {
         JsonOutput output = Envelope.Begin(context);
         output.Raw("{\"step\":"u8);
-        output.Integer(request.Period.StepMs);
+        output.Integer(chart.StepMs ?? request.Period.StepMs);
         output.Raw(",\"rowCount\":"u8);
         output.Integer(chart.RowCount);
         output.Raw(chart.UsesRange ? ",\"usesRange\":true"u8 : ""u8);

@@ -11,6 +11,9 @@ internal enum Reduction
     /// <summary>The present value, only of series that report at their cadence.</summary>
     Reporting,
 
+    /// <summary>Like <see cref="Last"/>, and always with the time of the series' newest stored row.</summary>
+    Aged,
+
     /// <summary>The last value in the range, also of a series that has ended.</summary>
     Last,
     First,

@@ -36,7 +36,8 @@ internal sealed class History(ChartSeries samples)
         long windowMs = Math.Max(rangeMs, MinWindowMs);
         var range = new TimeRange(ChartRequest.ToNs(lastMs - windowMs), ChartRequest.ToNs(lastMs + 1) - 1);
         var thinning = new Thinning(range, ChartRequest.ToNs((windowMs / Steps) + 1), 4 * (Steps + 2));
-        Chart chart = new SelectorScan(context, selector.Matchers, thinning) { LastSamples = isWhole ? null : SamplesForCadence, TakesAny = true }.Read(limit);
+        Chart chart = new SelectorScan(context, selector.Matchers, thinning) { LastSamples = isWhole ? null : SamplesForCadence, IsForTimes = true }
+            .Read(limit);
         return ([.. chart.Series.Select(series => new History(series))], !chart.IsTruncated);
     }
 

@@ -24,7 +24,8 @@ internal sealed class LatestValues(ChartContext context, ChartRequest request, P
             : StepValues.IsSmall(plain, 1) ? History.ReadAll(context, query.InstantSelectors, RangeMs, timeMs)
             : [];
         Chart chart = histories is [] ? plain : query.IsPerSeries ? OfEachSeries(plain, histories[0], which) : OfExpression(plain, histories, which);
-        return which == Reduction.Last && !chart.IsTruncated ? WithEnded(chart, histories) : chart;
+        chart = which >= Reduction.Aged && !chart.IsTruncated ? WithEnded(chart, histories) : chart;
+        return which == Reduction.Aged ? WithAges(chart) : chart;
     }
 
     private static ChartSeries WithLatest(ChartSeries series, long timeNs, bool isOverdue) =>
@@ -94,6 +95,16 @@ internal sealed class LatestValues(ChartContext context, ChartRequest request, P
             Series = [.. held.Series.Select(one => WithLatest(one, SampleTimeOf(one, histories, ChartRequest.ToNs(atMs)), isOverdue))],
             Infos = [.. held.Infos, History.HeldNotice(lookbackNs)],
         };
+    }
+
+    // A value outlasts its sample by a window or the lookback. With too many stored series to read, its own time must do.
+    private Chart WithAges(Chart chart)
+    {
+        History[][] histories = query.IsPerSeries ? [] : History.ReadAll(context, [.. query.Selectors], RangeMs, timeMs);
+        return chart with { Series = [.. chart.Series.Select(one => WithLatest(one, TimeOf(one), one.Latest is { IsOverdue: true }))] };
+
+        long TimeOf(ChartSeries one) =>
+            SampleTimeOf(one, histories, long.MaxValue) is < long.MaxValue and var storedNs ? storedNs : one.Latest?.TimeNs ?? one.Figures.LastNs;
     }
 
     private Chart WithEnded(Chart chart, History[][] histories)

@@ -14,6 +14,7 @@ internal sealed class PromQlChart(ChartContext context, ChartRequest request)
     private const long MinSearchStepMs = 5_000;
     private const int MaxSearchSteps = 10_000;
     private const int SampledSeries = 100;
+    private const int SamplesPerIncrease = 3; // two, even if one is late
 
     public PromQuery Query => field ??= Prepare();
 
@@ -21,10 +22,11 @@ internal sealed class PromQlChart(ChartContext context, ChartRequest request)
 
     public Chart Compute()
     {
+        bool addsUp = Query.AddsUp; // preparing the query settles the step
         Chart chart = Evaluate();
-        bool addsUp = Query.AddsUp;
         return chart with
         {
+            StepMs = Period.StepMs,
             Series = addsUp ? [.. chart.Series.Select(series => series with { AddsUp = true })] : chart.Series,
             AreDates = chart.Series is [] ? null : false,
             IsPerStep = addsUp && Query.UsesStep,
@@ -110,9 +112,15 @@ internal sealed class PromQlChart(ChartContext context, ChartRequest request)
     {
         string template = PromQlText.WithVariables(request.Query, new Substitution(request.Variables));
         var assumed = new PromQuery(template, Period, TimeSpan.MillisecondsPerMinute, Parse);
-        long cadenceMs = !PromQlText.UsesRateInterval(template) ? 0 : assumed.Selectors.DistinctBy(one => string.Concat(one.Matchers))
+        bool usesRateInterval = PromQlText.UsesRateInterval(template);
+        long cadenceMs = !usesRateInterval && !(assumed.HasRate && assumed.UsesStep) ? 0 : assumed.Selectors.DistinctBy(one => string.Concat(one.Matchers))
             .SelectMany(one => History.Read(context, one, Period.RangeMs, request.PresentMs, SampledSeries, isWhole: false).Found)
             .Select(one => Timestamps.ToMilliseconds(one.CadenceNs)).DefaultIfEmpty().Max();
+        if (!usesRateInterval && SamplesPerIncrease * cadenceMs > Period.StepMs)
+        {
+            request = request with { Period = Period with { StepMs = ChartRequest.StepFor(SamplesPerIncrease * cadenceMs, steps: 1) } };
+        }
+
         long intervals = Math.Max(1, (long)Math.Ceiling(((double)cadenceMs / MinSampleIntervalMs) - 0.1));
         return cadenceMs == 0 ? assumed : new PromQuery(template, Period, intervals * MinSampleIntervalMs, Parse);
     }

@@ -20,8 +20,8 @@ internal sealed class SelectorScan(ChartContext context, IReadOnlyList<LabelMatc
     /// <summary>Set if only the last samples of each series are needed.</summary>
     public int? LastSamples { get; init; }
 
-    /// <summary>True to take any series up to the limit, and not the first by their labels.</summary>
-    public bool TakesAny { get; init; }
+    /// <summary>True if only times matter: a native histogram is a sample too, and any series up to the limit will do.</summary>
+    public bool IsForTimes { get; init; }
 
     /// <summary>True once a series has had a native histogram.</summary>
     public bool HasHistograms { get; private set; }
@@ -37,7 +37,7 @@ internal sealed class SelectorScan(ChartContext context, IReadOnlyList<LabelMatc
         };
         List<(LabelSet Labels, ChartSeries Series)> found = [];
         using ISeriesCursor cursor = context.Database.RecordedSource.Select(selection, context.Stop);
-        HashSet<LabelSet>? first = cursor.CountEstimate > limit && !TakesAny ? FirstOf(selection, limit) : null;
+        HashSet<LabelSet>? first = cursor.CountEstimate > limit && !IsForTimes ? FirstOf(selection, limit) : null;
         while ((first is not null || found.Count <= limit) && cursor.MoveNext())
         {
             context.GiveWay();
@@ -98,7 +98,13 @@ internal sealed class SelectorScan(ChartContext context, IReadOnlyList<LabelMatc
             }
         }
 
-        HasHistograms |= cursor.MayHaveHistograms && cursor.Histograms.MoveNext();
+        IHistogramReader? histograms = cursor.MayHaveHistograms ? cursor.Histograms : null;
+        while ((IsForTimes || !HasHistograms) && histograms?.MoveNext() == true)
+        {
+            HasHistograms = true;
+            reducer.Add(histograms.TimestampNs, 0);
+        }
+
         if (thinning.TakesMeans)
         {
             reducer.Thin();

@@ -24,6 +24,7 @@ internal sealed class StepValues(ChartContext context, ChartRequest request, Pro
         // The lookback extends to the previous step, so that no sample falls between two.
         var evaluation = new Evaluation(context, request.Limit, TimeSpan.FromMilliseconds(Math.Max(stepMs, (long)lookback.TotalMilliseconds)));
         (long firstMs, long endMs) = (-WallClock.FloorDivide(-StartMs, stepMs) * stepMs, request.PresentMs);
+        endMs -= request.Form == ChartForm.Figures && query.RepeatsSamples && endMs != request.NowMs ? 1 : 0; // a sample at the end is not in the range
         long lastMs = WallClock.FloorDivide(endMs, stepMs) * stepMs;
         if (firstMs <= lastMs)
         {
@@ -48,6 +49,14 @@ internal sealed class StepValues(ChartContext context, ChartRequest request, Pro
 
         ChartSeries AsBins(ChartSeries series)
         {
+            long lastNs = ChartRequest.ToNs(bins[^1].EndMs - 1);
+            if (request.SkipsPartialBins && query.AddsUp && series.TimesNs[^1] < lastNs)
+            {
+                Figures figures = series.Figures;
+                figures.Add(lastNs, 0);
+                series = series with { TimesNs = [.. series.TimesNs, lastNs], Values = [.. series.Values, 0], Figures = figures };
+            }
+
             long[] timesNs = Array.ConvertAll(series.TimesNs, timeNs => starts[timeNs]);
             long[] endsNs = Array.ConvertAll(series.TimesNs, timeNs => timeNs + Timestamps.NsPerMillisecond);
             int[] gaps = [.. Enumerable.Range(1, timesNs.Length - 1).Where(i => timesNs[i] > endsNs[i - 1])];

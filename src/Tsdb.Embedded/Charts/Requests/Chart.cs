@@ -5,6 +5,9 @@ namespace Tsdb.Embedded.Charts.Requests;
 /// <summary>What a query shows.</summary>
 internal sealed record Chart(IReadOnlyList<ChartSeries> Series)
 {
+    /// <summary>The value of <c>$__interval</c>, if it may differ from the requested one.</summary>
+    public long? StepMs { get; init; }
+
     /// <summary>True if there are more series than the limit.</summary>
     public bool IsTruncated { get; init; }
 

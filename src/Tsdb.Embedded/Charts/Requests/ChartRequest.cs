@@ -71,7 +71,7 @@ internal sealed record ChartRequest(string Query, ChartLanguage Language, MacroV
     /// <summary>True if the figures of a mean over the automatic interval describe its bins, as a sum of hourly means does.</summary>
     public bool KeepsBins { get; init; }
 
-    /// <summary>True to leave out the bins of a sum or a count that the range covers only in part.</summary>
+    /// <summary>True to leave out the bins of a sum or a count that the range covers only in part. The empty bins after its last row are 0.</summary>
     public bool SkipsPartialBins { get; init; }
 
     public TimeRange Range => new(ToNs(Period.StartMs), ToNs(Period.EndMs) - 1);
@@ -81,6 +81,8 @@ internal sealed record ChartRequest(string Query, ChartLanguage Language, MacroV
 
     /// <summary>True if the last value is shown with its age.</summary>
     public bool WantsLatest => Form == ChartForm.Figures && Reduction <= Reduction.Last;
+
+    public bool WantsAges => Form == ChartForm.Figures && Reduction == Reduction.Aged;
 
     public static long ToNs(long milliseconds) => Timestamps.FromMilliseconds(milliseconds);
 

@@ -155,7 +155,7 @@ internal sealed class InfluxQLChart(ChartContext context, ChartRequest request)
             }
 
             if (request.WantsLatest && column.Value.Walk().OfType<FunctionCall>().FirstOrDefault(call => call.Arguments is [Variable, ..]) is { } aggregate
-                && (plan.Windows is not null || aggregate.Name == "last"))
+                && (plan.Windows is not null || aggregate.Name == "last" || request.WantsAges))
             {
                 Dictionary<string, ChartSeries> found = Find(NewestOf(select, AsWritten((Variable)aggregate.Arguments[0])));
                 Change(column, one => found.GetValueOrDefault(KeyOf(one, "0")) is { } rows

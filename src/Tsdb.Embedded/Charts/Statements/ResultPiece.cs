@@ -67,6 +67,9 @@ internal sealed record ResultShape(int Statement, ResultColumn[] Columns)
     /// <summary>True if the times are those of stored rows.</summary>
     public bool HasStoredTimes { get; init; }
 
+    /// <summary>The cell with the time of the newest stored row that a row stands for.</summary>
+    public int? NewestIndex { get; init; }
+
     public bool CanBeDrawn => Time is not null && Values.Any(column => column.IsNumeric);
 }
 

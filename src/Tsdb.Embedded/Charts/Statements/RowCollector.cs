@@ -41,7 +41,7 @@ internal sealed class RowCollector(ChartContext context, ChartRequest request, b
         }
 
         (int Statement, ChartSeries Series)[] all = WantsTables && _listsRows ? [] :
-            [.. _series.Select(one => (one.Shape.Statement, Series: one.Finish(request))).Where(one => !isDrawn || !one.Series.Figures.IsEmpty)];
+            [.. _series.Select(one => (one.Shape.Statement, Series: one.Finish())).Where(one => !isDrawn || !one.Series.Figures.IsEmpty)];
         Statements = Array.ConvertAll(all, one => one.Statement);
         bool areOwnTimes = _shapes.All(shape => shape.HasStoredTimes || shape.Time?.Type!.Kind == SqlKind.Date);
         return new Chart(Array.ConvertAll(all, one => one.Series))
@@ -161,7 +161,7 @@ internal sealed class RowCollector(ChartContext context, ChartRequest request, b
 
         var series = new ChartSeries(group.Labels) { Measurement = piece.Name, Column = column.Name };
         context.Memory.Take(RowReducer.ChartBytes(series));
-        _series.Add(new RowSeries(series, piece.Shape, column, new RowReducer(_thinning, context.Memory)));
+        _series.Add(new RowSeries(series, piece.Shape, column, new RowReducer(_thinning, context.Memory), request));
         return _series[^1];
     }
 

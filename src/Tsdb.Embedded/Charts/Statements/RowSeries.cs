@@ -11,16 +11,21 @@ using Tsdb.Tables.Batches;
 namespace Tsdb.Embedded.Charts.Statements;
 
 /// <summary>Takes the cells of one column of one group, and makes a series of them.</summary>
-internal sealed class RowSeries(ChartSeries series, ResultShape shape, ResultColumn column, RowReducer reducer)
+internal sealed class RowSeries(ChartSeries series, ResultShape shape, ResultColumn column, RowReducer reducer, ChartRequest request)
 {
     private const long MinSilenceNs = 5 * NodaConstants.NanosecondsPerMinute; // writers buffer their rows
+    private const int MaxEmptyBins = 1000;
 
     private Figures _samples = Figures.None;
+    private long _lastNumberNs = long.MinValue;
+    private long? _newestNs;
     private (long TimeNs, string? Value) _text = (long.MinValue, null);
 
     public RowReducer Reducer => reducer;
 
     public ResultShape Shape => shape;
+
+    private bool EndsWithZeros => request.SkipsPartialBins && column.AddsUp && shape.EndOfBin is not null;
 
     public void Add(long timeNs, ColumnVector[] cells, int row)
     {
@@ -28,11 +33,17 @@ internal sealed class RowSeries(ChartSeries series, ResultShape shape, ResultCol
         if (column.IsNumeric && cell.TypeAt(row) is FieldType.Float64 or FieldType.Signed64 or FieldType.Unsigned64)
         {
             reducer.Add(timeNs, column.Type?.Kind == SqlKind.Duration ? cell.Bits[row] / 1e9 : cell.NumberAt(row));
+            _lastNumberNs = Math.Max(_lastNumberNs, timeNs);
         }
-        else
+        else if (!EndsWithZeros)
         {
             reducer.Add(timeNs, double.NaN);
             _text = timeNs >= _text.TimeNs ? (timeNs, column.TextAt(cells, row)) : _text;
+        }
+
+        if (shape.NewestIndex is { } newest && !cells[newest].IsNull(row))
+        {
+            _newestNs = Math.Max(_newestNs ?? long.MinValue, cells[newest].Bits[row]);
         }
 
         // A bin that only fills a gap has no count.
@@ -52,17 +63,22 @@ internal sealed class RowSeries(ChartSeries series, ResultShape shape, ResultCol
         }
     }
 
-    public ChartSeries Finish(ChartRequest request)
+    public ChartSeries Finish()
     {
+        if (EndsWithZeros && _lastNumberNs > long.MinValue)
+        {
+            AddEmptyBins(shape.EndOfBin!);
+        }
+
         ChartSeries done = reducer.Finish(series);
-        long? lastNs = !_samples.IsEmpty ? _samples.LastNs : shape.HasStoredTimes ? Math.Max(done.Figures.LastNs, _text.TimeNs) : null;
+        long? lastNs = !_samples.IsEmpty ? _samples.LastNs : shape.HasStoredTimes ? Math.Max(done.Figures.LastNs, _text.TimeNs) : _newestNs;
         return done with
         {
             Figures = _samples.IsEmpty ? done.Figures : _samples,
             IsOfSamples = !_samples.IsEmpty || shape.HasStoredTimes,
             AddsUp = column.AddsUp,
             Text = done.Figures.IsEmpty ? _text.Value : null,
-            EndsNs = done.IsThinned ? null : EndsOf(done, request),
+            EndsNs = done.IsThinned ? null : EndsOf(done),
             Latest = request.WantsLatest && lastNs is { } timeNs ? new Latest(timeNs, IsOverdue(done, ChartRequest.ToNs(request.PresentMs) - timeNs)) : null,
         };
     }
@@ -77,7 +93,17 @@ internal sealed class RowSeries(ChartSeries series, ResultShape shape, ResultCol
         return maxDistanceNs > 0 && ageNs > Math.Max(maxDistanceNs, MinSilenceNs);
     }
 
-    private long[]? EndsOf(ChartSeries done, ChartRequest request)
+    // A sum has fallen to nothing when its rows stop, which the value of its last bin with rows would hide.
+    private void AddEmptyBins(Func<long, long> endOf)
+    {
+        for ((long startNs, int count) = (endOf(_lastNumberNs), 0); count < MaxEmptyBins && endOf(startNs) <= ChartRequest.ToNs(request.PresentMs); count++)
+        {
+            reducer.Add(startNs, 0);
+            startNs = endOf(startNs);
+        }
+    }
+
+    private long[]? EndsOf(ChartSeries done)
     {
         long[] timesNs = done.TimesNs;
         if (request.Form != ChartForm.Bars)

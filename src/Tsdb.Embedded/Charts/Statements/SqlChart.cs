@@ -20,6 +20,7 @@ internal sealed class SqlChart(ChartContext context, ChartRequest request)
     private readonly List<int> _means = []; // the columns whose samples have figures, which follow the query's own columns
     private Chart _facts = new([]);
     private bool _hasAutomaticInterval;
+    private bool _hasNewest; // a last column with the time of each group's newest row
 
     private SqlText InUtc => field ??= Expand(zone: null);
 
@@ -91,6 +92,13 @@ internal sealed class SqlChart(ChartContext context, ChartRequest request)
     // A plain mean over the automatic interval only draws the rows of a field. The same groups then yield the figures of those rows.
     private QueryNode Extend(QueryNode query)
     {
+        if (request.WantsAges && query is SelectNode { GroupBy: not null, IsDistinct: false } groups && IsTable(groups.From))
+        {
+            _hasNewest = true;
+            var newest = new FunctionNode(groups.At, [new NameNode(groups.At, null, "time")]) { Name = "max" };
+            return groups with { Items = [.. groups.Items, new SelectItem(newest)] };
+        }
+
         if (query is not SelectNode select || select.Items.Select(item => BinnedBy(item.Value)).OfType<NameNode>().FirstOrDefault() is not { } time)
         {
             return query;
@@ -156,7 +164,7 @@ internal sealed class SqlChart(ChartContext context, ChartRequest request)
     private ResultShape ShapeOf(SqlCursor cursor)
     {
         (ResultLineage lineage, List<ResultColumn> columns, int index) = (cursor.Lineage, [], 0);
-        foreach ((int i, SqlColumn column) in cursor.Columns.SkipLast(_means.Count * FigureFunctions.Length).Index())
+        foreach ((int i, SqlColumn column) in cursor.Columns.SkipLast(_hasNewest ? 1 : _means.Count * FigureFunctions.Length).Index())
         {
             bool isNumeric = !column.IsSelector && column.Type is { IsNumber: true } or { Kind: SqlKind.Duration };
             columns.Add(
@@ -187,6 +195,7 @@ internal sealed class SqlChart(ChartContext context, ChartRequest request)
             Values = values,
             EndOfBin = bins is null ? null : (isDate ? bins with { Zone = null } : bins).Next,
             DateZone = isDate ? bins?.Zone : null,
+            NewestIndex = _hasNewest ? index : null,
             HasStoredTimes = time is not null && RoleOf(time) == ColumnRole.Time,
         };
 

@@ -57,6 +57,21 @@ public sealed class ChartCaseTests
     }
 
     [Test]
+    public async Task Increase_OverStepsShorterThanTheCadence_AddsUp([Values("bars", "figures")] string form)
+    {
+        var hour = new ChartClient(_server, TodayMs - HourMs, TodayMs);
+        DrawnSeries series = (await hour.SeriesAsync("promql", "increase(hits_total[$__interval])", ("form", form), ("reduce", "sum"))).Single();
+        Assert.That(series.Figure("sum"), Is.EqualTo(60).Within(1e-6));
+    }
+
+    [Test]
+    public async Task Stat_OfAnExpression_ExcludesTheSampleAtTheEnd()
+    {
+        var hour = new ChartClient(_server, TodayMs - HourMs, TodayMs);
+        Assert.That((await hour.SeriesAsync("promql", "sum(hits_total)", ("form", "figures"), ("reduce", "max"))).Single().Figure("max"), Is.EqualTo(8999));
+    }
+
+    [Test]
     public async Task Bars_OfMonths_CoverTheirMonth()
     {
         DrawnSeries series = (await Month.SeriesAsync("sql", "SELECT date_trunc('month', time), sum(amount) FROM orders GROUP BY 1", Bars)).Single();

@@ -17,7 +17,7 @@ export interface ChartSource extends Period {
   context?: { panel: Panel; bindings: Bindings };
 }
 
-const reductions: Record<string, string> = {
+export const reductions: Record<string, string> = {
   mean: "mean",
   min: "minimum",
   max: "maximum",

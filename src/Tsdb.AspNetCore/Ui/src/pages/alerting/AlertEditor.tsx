@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { type ChartSource, loadSubject, subjectsOf } from "../../alerts/charts";
+import { type ChartSource, loadSubject, reductions, subjectsOf } from "../../alerts/charts";
 import { type Condition, type Subject, waitOf } from "../../alerts/condition";
 import { type ChartAlert, ruleOf } from "../../alerts/stored";
 import { defaultNameOf } from "../../alerts/wording";
@@ -30,6 +30,11 @@ const toleranceOf = (cadence: number) => Math.max(5 * minute, Math.round((3 * ca
 
 const rangeOf = ({ range }: Subject) => parseDuration(range) ?? day;
 const isOfLastValue = ({ reduce = "last" }: Subject) => reduce === "last";
+
+const figureOf = ({ reduce = "last", title }: Subject) => {
+  const words = `${reductions[reduce] ?? "last value"} of `;
+  return title.startsWith(words) ? "the " : `the ${words}`;
+};
 
 async function load(chart: ChartSource, signal: AbortSignal) {
   const end = Math.min(chart.end ?? Infinity, Date.now()); // every series is silent in the future
@@ -85,7 +90,7 @@ function SubjectEditor(props: FormProps) {
   return (
     <>
       <p class="muted alert-subject">
-        The alert checks {isOfLastValue(subject) && "the last value of "}
+        The alert checks {figureOf(subject)}
         <bdi>{subject.title}</bdi> for each series, over the last {humanizeDuration(rangeOf(subject))}.
         {cadence > 0 && isOfLastValue(subject) && ` There is a sample every ${humanizeDuration(Math.round(cadence / unit) * unit || cadence)}.`}
         {subject.scale && ` As in the chart, values are multiplied by ${subject.scale}.`}
@@ -134,7 +139,7 @@ function AlertForm({ subject, period, stored, figures, cadence, onSave }: FormPr
       {!isSilence && survivesSilence !== undefined && (
         <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={(isOn) => setSurvivesSilence(Boolean(isOn))} />
       )}
-      {isSilence && duration !== undefined && duration < 2.5 * cadence && (
+      {isSilence && figures?.series.some((one) => one.isOfSamples && one.cadence) && duration !== undefined && duration < 2.5 * cadence && (
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
       {condition && <AlertPreview subject={subject} period={period} condition={condition} cadence={cadence} />}

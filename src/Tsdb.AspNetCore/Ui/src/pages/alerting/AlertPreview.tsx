@@ -2,6 +2,7 @@ import { loadSubject } from "../../alerts/charts";
 import type { Condition, Subject } from "../../alerts/condition";
 import { type Episode, episodesOf, meets } from "../../alerts/episodes";
 import { scaled } from "../../alerts/scales";
+import type { ChartQuery } from "../../api/charts";
 import { splitLabels } from "../../promql/labels";
 import type { Interval } from "../../series/grid";
 import type { Series } from "../../series/response";
@@ -15,21 +16,28 @@ import { Episodes, minuteOf } from "./Episodes";
 const maxListed = 4;
 const maxPreviewed = 50;
 
-/** The past of a last value can be replayed. That of a figure over the range cannot, so only the present is shown. */
+/** The past of a last value can be replayed, and so can the silence of stored rows. Of anything else, only the present is shown. */
 export function AlertPreview({ subject, period, condition, cadence }: { subject: Subject; period: Interval; condition: Condition; cadence: number }) {
-  const { kind, threshold } = condition;
-  const isReplayed = kind === "silent" || (subject.reduce ?? "last") === "last";
+  const { kind, threshold, duration } = condition;
   const whole_bins = kind === "below" && subject.reduce !== "sum" ? "true" : undefined;
-  const change = { whole_bins, limit: maxPreviewed, ...(isReplayed && { form: subject.form ?? "lines", keep_bins: "true" }) };
-  const load = async (signal: AbortSignal) => ({ ...(await loadSubject(subject, period, change, signal)), isReplayed });
-  const { data, error } = useRequest(load, [JSON.stringify(change)]);
-  if (error || data?.isReplayed !== isReplayed) return <ErrorNotice error={error} />;
+  const load = async (signal: AbortSignal) => {
+    const ask = (change: Partial<ChartQuery>) => loadSubject(subject, period, { whole_bins, limit: maxPreviewed, ...change }, signal);
+    const hasPast = kind === "silent" || (subject.reduce ?? "last") === "last";
+    const past = hasPast && (await ask({ form: subject.form ?? "lines", keep_bins: "true" }));
+    if (past && (kind !== "silent" || past.series.every(({ isOfSamples }) => isOfSamples)) && !past.lacksTime) return { ...past, kind, isReplayed: true };
+    return { ...(await ask(kind === "silent" ? { form: "figures", reduce: "aged" } : {})), kind, isReplayed: false };
+  };
+  const { data, error } = useRequest(load, [kind]);
+  if (error || data?.kind !== kind) return <ErrorNotice error={error} />;
+  const { isReplayed } = data;
   if (!data.series.length) return <p role="status">The time range has no numbers to preview.</p>;
 
   const factor = Number(subject.scale ?? 1);
   const series = data.series.map((one) => ({ ...one, values: one.values.map((value) => scaled(value, factor)) }));
   const episodes = series.flatMap((one) => episodesOf(one, period.end, condition)).sort((a, b) => b.start - a.start);
-  const holding = series.filter(({ reduced }) => meets(scaled(reduced, factor), condition)).length;
+  const holds = ({ reduced, latest }: Series) =>
+    kind === "silent" ? latest && period.end - latest.time > duration : meets(scaled(reduced, factor), condition);
+  const holding = series.filter(holds).length;
   const past = episodes.length ? `Would have fired ${pluralize(episodes.length, "time")}` : "Would not have fired";
   const outcome = isReplayed ? past : `The condition holds for ${holding} of ${series.length} series`;
   const isCoarse = data.step > cadence && series.some(({ isOfSamples }) => !isOfSamples);

@@ -44,6 +44,7 @@ export function TimeSeriesPanel(props: BodyProps) {
       title: new Map([[nameLabel, line.name]]),
     }));
   }, [lines, utc.value]);
+  const perStep = [...new Set(data.responses.filter(({ isPerStep }) => isPerStep).map(({ step }) => humanizeDuration(step)))];
   const isolated = styled.find(({ line }) => line.id === only);
   const scene = useMemo(() => {
     const [min, max] = [panel.min, panel.max].map((limit) => (limit ?? NaN) * factorOf(panel));
@@ -59,7 +60,7 @@ export function TimeSeriesPanel(props: BodyProps) {
     <>
       <Chart scene={scene} interval={data.grid} areDates={data.areDates} onZoom={zoomTo} onBack={zoomBack} />
       <div class="panel-legend">
-        {data.responses.some(({ isPerStep }) => isPerStep) && <span class="muted">Per {humanizeDuration(data.step)}:</span>}
+        {perStep.length > 0 && <span class="muted">Per {perStep.join(" or ")}:</span>}
         {entries.map(({ line, name, style, color, isHidden, isNegative }) => (
           <button
             key={line.id}

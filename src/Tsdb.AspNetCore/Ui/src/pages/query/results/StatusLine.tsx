@@ -45,7 +45,7 @@ function Summary({ shown: { responses, lines, grid, isInstant, elapsedMs } }: { 
       {responses.length > 0 && `${responses.some((response) => response.isTruncated) ? "more than " : ""}${formatCount(series.length)} series${drawn} · `}
       {!isInstant && (
         <>
-          <StepMenu step={grid.step} /> ·{" "}
+          <StepMenu step={Math.max(grid.step, ...responses.map(({ step }) => step))} /> ·{" "}
         </>
       )}
       {formatSeconds(Math.ceil(elapsedMs) / second)}
