@@ -49,6 +49,14 @@ public sealed partial class ScopedRouteTests
     }
 
     [Test]
+    public async Task Chart_InAnyLanguage_HasOnlyTheOwnSite(
+        [Values] bool isSharded,
+        [Values("promql&query={site!=\"\"}", "influxql&query=SELECT * FROM cpu GROUP BY *", "sql&query=SELECT * FROM cpu")] string query,
+        [Values("lines", "figures&reduce=aged")] string form) => Assert.That(
+        await SiteServers.Writer(isSharded).GetStringAsync($"/api/v1/chart?db={Database}&start=1715680800&end=4000000000&form={form}&language={query}"),
+        Does.Contain("[\"site\",\"c\"]").And.Not.Contain(Hidden));
+
+    [Test]
     public async Task EveryFlightCall_ReadsNothingForeign([Values] bool isSharded)
     {
         const string Query = "SELECT * FROM cpu ORDER BY time DESC";
@@ -104,6 +112,7 @@ public sealed partial class ScopedRouteTests
         [
             Everything, "query=last_over_time({__name__=~\".%2B\"}[100y])", "start=1715680800", "end=4000000000", "measurement=cpu", $"q={all}", database,
             path.Contains("stream", StringComparison.Ordinal) ? "step=1" : "step=100000000", path.EndsWith("csv", StringComparison.Ordinal) ? "typed=true" : "",
+            path.EndsWith("options", StringComparison.Ordinal) ? "label=site" : "",
         ];
         string described = operation.ToJsonString();
         string query = string.Join('&', values.Where(value => value == database || described.Contains($"\"{value.Split('=')[0]}\"", StringComparison.Ordinal)));

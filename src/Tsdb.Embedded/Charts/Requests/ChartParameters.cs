@@ -40,8 +40,10 @@ internal sealed class ChartParameters(Func<string, string?> find, Func<string, s
         : throw invalid(name, "expected a number");
 
     public long? Duration(string name) => find(name) is not { } text ? null
-        : PrometheusDuration.TryParse(text, out TimeSpan duration) && duration.TotalMilliseconds is >= 1 and <= MaxDurationMs ? (long)duration.TotalMilliseconds
-        : throw invalid(name, "expected a duration such as 30s or 2h");
+        : (double.TryParse(text, CultureInfo.InvariantCulture, out double seconds) ? Math.Round(1000 * seconds)
+            : PrometheusDuration.TryParse(text, out TimeSpan duration) ? duration.TotalMilliseconds
+            : 0) is >= 1 and <= MaxDurationMs and var ms ? (long)ms
+        : throw invalid(name, "expected seconds, or a duration such as 30s or 2h");
 
     public bool? Flag(string name) => find(name) switch
     {
