@@ -49,13 +49,10 @@ internal sealed class StepValues(ChartContext context, ChartRequest request, Pro
 
         ChartSeries AsBins(ChartSeries series)
         {
-            long lastNs = ChartRequest.ToNs(bins[^1].EndMs - 1);
-            if (request.SkipsPartialBins && query.AddsUp && series.TimesNs[^1] < lastNs)
-            {
-                Figures figures = series.Figures;
-                figures.Add(lastNs, 0);
-                series = series with { TimesNs = [.. series.TimesNs, lastNs], Values = [.. series.Values, 0], Figures = figures };
-            }
+            long[] laterNs = request.SkipsPartialBins && query.AddsUp ? [.. starts.Keys.Where(timeNs => timeNs > series.TimesNs[^1]).Order()] : [];
+            Figures figures = series.Figures;
+            Array.ForEach(laterNs, timeNs => figures.Add(timeNs, 0));
+            series = series with { TimesNs = [.. series.TimesNs, .. laterNs], Values = [.. series.Values, .. new double[laterNs.Length]], Figures = figures };
 
             long[] timesNs = Array.ConvertAll(series.TimesNs, timeNs => starts[timeNs]);
             long[] endsNs = Array.ConvertAll(series.TimesNs, timeNs => timeNs + Timestamps.NsPerMillisecond);

@@ -71,6 +71,12 @@ public sealed class ChartCaseTests
         Assert.That((await hour.SeriesAsync("promql", "sum(hits_total)", ("form", "figures"), ("reduce", "max"))).Single().Figure("max"), Is.EqualTo(8999));
     }
 
+    [TestCase("promql", "sum_over_time(orders_amount[$__interval])")]
+    [TestCase("influxql", "SELECT sum(amount) FROM orders WHERE $timeFilter GROUP BY time(1d)")]
+    [TestCase("sql", "SELECT $__dateBin(time), sum(amount) FROM orders WHERE $__timeFilter(time) GROUP BY 1")]
+    public async Task WholeBins_AfterTheLastRow_AreZero(string language, string query) => Assert.That(
+        (await Month.SeriesAsync(language, query, Bars, ("step", "1d"), ("whole_bins", "true"))).Single().Values[^3..], Is.EqualTo((double[])[70, 0, 0]));
+
     [Test]
     public async Task Bars_OfMonths_CoverTheirMonth()
     {

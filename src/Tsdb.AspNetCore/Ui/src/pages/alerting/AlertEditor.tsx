@@ -139,6 +139,7 @@ function AlertForm({ subject, period, stored, figures, cadence, onSave }: FormPr
       {!isSilence && survivesSilence !== undefined && (
         <Checkbox label="Keep the last value of a silent series" value={survivesSilence} onChange={(isOn) => setSurvivesSilence(Boolean(isOn))} />
       )}
+      {isSilence && <p class="muted">Silence is the time since a series' newest stored row.</p>}
       {isSilence && figures?.series.some((one) => one.isOfSamples && one.cadence) && duration !== undefined && duration < 2.5 * cadence && (
         <Notice kind="warning">One late or missed sample can fire this alert. {tolerance} allows for that.</Notice>
       )}
