@@ -153,6 +153,13 @@ internal sealed class TableImport(ITableInput input, IStoredTable table, TableMo
         plan = plan with { Check = await CheckKeysAsync(plan, cancellationToken).ConfigureAwait(false) };
         if (mayGoOn && plan.Check?.Ask(plan.Stored) is { } question)
         {
+            // The other values may be those of an import that has meanwhile given a new column's name to another source.
+            StoredColumns now = await table.ReadColumnsAsync(cancellationToken).ConfigureAwait(false);
+            if (now.Mapping.With(rows.Mapping.ToSaved(), before: rows.Mapping.Request.Stored.Mapping) is null)
+            {
+                return null;
+            }
+
             plan.Dispose();
             return plan with { Rows = null, Questions = [question] };
         }

@@ -189,6 +189,8 @@ public sealed class TableCorrectionTests
     {
         string[] names = ["p+", "p-", "p*", "p/", "p#", "p!"];
 
+        // Many posts, so that one compares its row after another has stored the same column.
+        names = [.. names.SelectMany(_ => names, (first, second) => first + second[1..])];
         await Task.WhenAll(names.Select((name, i) => PostAsync($$"""{"ts":1713009600,"{{name}}":{{i}}}""", "")));
 
         Response row = await QueryAsync("SELECT * FROM m");
