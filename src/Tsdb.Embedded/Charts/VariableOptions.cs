@@ -33,19 +33,27 @@ internal static partial class VariableOptions
         }
     }
 
-    /// <summary>Gives the variables that stand for all their options the present ones. If there are none or too many, they match any value.</summary>
+    /// <summary>Gives the variables that stand for all their options the present ones. If there are too many, they match any value.</summary>
     public static ChartRequest Resolve(ChartContext context, ChartRequest request)
     {
         List<ChartVariable> resolved = [];
         foreach (ChartVariable variable in request.Variables)
         {
             resolved.Add(variable is { Options: { } source, Pattern: null } && List(context, request with { Variables = resolved }, source) is var (all, isCut)
-                ? variable with { Values = all, Pattern = isCut || all is [] ? ".*" : null }
+                ? variable with { Values = all, Pattern = PatternOf(all, isCut) }
                 : variable);
         }
 
         return request with { Variables = resolved };
     }
+
+    // An empty list is no valid condition in any language, so a pattern that nothing matches stands for it.
+    private static string? PatternOf(string[] options, bool isCut) => (options, isCut) switch
+    {
+        (_, true) => ".*",
+        ([], _) => @"[^\s\S]",
+        _ => null,
+    };
 
     private static IReadOnlyList<string> ValuesOf(ChartContext context, ChartRequest request, string label, string? match, Substitution variables)
     {

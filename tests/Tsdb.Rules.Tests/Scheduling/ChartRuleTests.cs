@@ -158,6 +158,22 @@ public sealed class ChartRuleTests
         Assert.That((Firing(rules).Single(), rules.Alerts[0].Value), Is.EqualTo(("Tank level is too high t3", 95.0)));
     }
 
+    [TestCase("promql", "t_v{id=\"$id\"}")]
+    [TestCase("influxql", "SELECT v FROM t WHERE id =~ /^$id$/ AND $timeFilter GROUP BY id")]
+    [TestCase("sql", "SELECT time, id, v FROM t WHERE id IN ($id) AND $__timeFilter(time)")]
+    public async Task All_WithoutOptions_CoversNothing(string language, string query)
+    {
+        const string Variables = """'[{"name":"id","values":[],"options":{"label":"id","regex":"north.*"}}]'""";
+        await using RuleHarness rules = await RuleHarness.StartAsync(Rule("A", query, $"language: {language}, variables: {Variables}, range: 1h, above: 0"));
+        rules.WriteLine("t,id=south v=1", 1);
+        await rules.StepAsync();
+        Assert.That((Firing(rules).Length, rules.Status.Rules[0].Status.Error), Is.EqualTo((0, (string?)null)));
+
+        rules.WriteLine("t,id=north1 v=1", 1);
+        await rules.StepAsync();
+        Assert.That(Firing(rules), Is.EqualTo((string[])["A north1"]));
+    }
+
     [TestCase("range: 1h", "exactly one of above, below and silent")]
     [TestCase("above: 1", "the length of the chart's time range")]
     [TestCase("range: 1h, above: 1, reduce: median", "expected one of current")]

@@ -84,7 +84,13 @@ internal sealed class SqlText
             rest -= _texts[at].Length;
         }
 
-        int from = at == _all.Length ? _query.Length : _all[at].From + (_texts[at] == _all[at].Text ? rest : 0);
+        int from = _query.Length;
+        if (at < _all.Length)
+        {
+            bool isUnchanged = _texts[at] == _all[at].Text;
+            from = _all[at].From + (isUnchanged ? rest : 0);
+        }
+
         return new QuerySyntaxException(_query, new TextSpan(from, from), error.Reason) { ErrorCode = error.ErrorCode };
     }
 }

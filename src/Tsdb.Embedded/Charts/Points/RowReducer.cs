@@ -201,11 +201,15 @@ internal sealed class RowReducer(Thinning thinning, IMemoryAccount memory)
             }
 
             Put(step.FirstNs, step.First);
-            if (step.Count > 0)
+            if (step.Count > 0 && step.MinNs <= step.MaxNs)
             {
-                bool rises = step.MinNs <= step.MaxNs;
-                Put(rises ? step.MinNs : step.MaxNs, rises ? step.Min : step.Max);
-                Put(rises ? step.MaxNs : step.MinNs, rises ? step.Max : step.Min);
+                Put(step.MinNs, step.Min);
+                Put(step.MaxNs, step.Max);
+            }
+            else if (step.Count > 0)
+            {
+                Put(step.MaxNs, step.Max);
+                Put(step.MinNs, step.Min);
             }
 
             Put(step.LastNs, step.Last);

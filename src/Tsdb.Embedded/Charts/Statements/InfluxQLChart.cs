@@ -13,9 +13,8 @@ namespace Tsdb.Embedded.Charts.Statements;
 /// <summary>Computes the chart of statements in InfluxQL. Single use.</summary>
 internal sealed class InfluxQLChart(ChartContext context, ChartRequest request)
 {
-    /// <summary>Clients recognize this refusal by its text.</summary>
-    public const string ChangeRefusal = "Nothing was run, because a statement would change something (parameter read_only).";
-
+    // The web UI recognizes this refusal by its text.
+    private const string ChangeRefusal = "Nothing was run, because a statement would change something. Send it to /query.";
     private const int RowsForCadence = 100;
 
     private static readonly string[] FigureFunctions = ["count", "sum", "min", "max", "first", "last"];

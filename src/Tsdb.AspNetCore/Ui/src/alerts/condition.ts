@@ -9,7 +9,7 @@ export interface Condition {
   threshold: number;
   /** How long the value must be beyond the threshold, or the series silent. */
   duration: number;
-  /** Whether the alert of a series that falls silent goes on. Undefined where a missing row says nothing about the series. */
+  /** Whether the alert of a series that falls silent keeps firing. Undefined where a missing row says nothing about the series. */
   survivesSilence?: boolean;
 }
 

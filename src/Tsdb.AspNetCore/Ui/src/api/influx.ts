@@ -33,4 +33,4 @@ export const listDatabases = async (signal?: AbortSignal) =>
 export const defaultDatabase = (names: string[]) => names.find((name) => name !== builtInDatabase) ?? builtInDatabase;
 
 /** True if the server rejected statements because they would change something. */
-export const needsConfirmation = (error: Error) => error instanceof ApiError && error.message.includes("(parameter read_only)");
+export const needsConfirmation = (error: Error) => error instanceof ApiError && error.message.includes("a statement would change something");
